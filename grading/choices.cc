@@ -183,8 +183,13 @@ struct SeedChooser {
     if (!stated.empty() && !Overrides(*last, stage, stated, RecordedSeeds(*last))) return stated;
     const std::string recorded = RecordedSeeds(*last);
     // These were the default of the releases that recorded no choice about races, so nobody has asked for them.
-    const bool was_default = last->races.empty() && recorded == absl::StrCat(kSeedsOfPlan);
-    if (was_default && last->stage() != stage) return kPlannedSeeds;
+    const auto began_with_old_default = [&](const StoredResult& it) {
+      return it.stage() == last->stage() && it.races.empty() && RecordedSeeds(it) == recorded;
+    };
+    const bool is_new_stage = last->stage() != stage;
+    if (is_new_stage && recorded == absl::StrCat(kSeedsOfPlan) &&
+        std::ranges::any_of(store.results, began_with_old_default))
+      return kPlannedSeeds;
     return IsRange(recorded) && !options.key.empty() ? absl::StrCat(last->runs.seeds.size())
                                                      : recorded;
   }

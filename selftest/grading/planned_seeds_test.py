@@ -1,6 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Which seeds `grade` runs by default, and which it keeps. The argument is the staff's tool."""
 
+import hmac
 import json
 import subprocess
 import sys
@@ -22,31 +23,41 @@ PLAN = {test: seeds for test, seeds in read_plan(LAB).items() if "1A." in test}
 class PlannedSeedsTest(unittest.TestCase):
     def setUp(self):
         self.work = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.key = self.work / "key"
+        self.key.write_text("5eed" * 16)
 
     def grade(self, files, *options):
-        """Returns the verdicts of each test's runs."""
+        """Returns the tally of each test's runs."""
         write_files(self.work / "class/ada", files)
-        done = subprocess.run([TOOL, "grade", "class", "--stages", "1A", "--out", "grades", *options], cwd=self.work,
-                              capture_output=True, text=True, check=False)
+        done = subprocess.run([TOOL, "grade", "class", "--stages", "1A", "--out", "grades", *options],
+                              cwd=self.work, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, 0, done.stdout[-2000:] + done.stderr)
-        tests = json.loads((self.work / "grades/submissions/ada/grade.json").read_text())["results"]["tests"]
-        return {test["test"]["name"]: [run["verdict"] for run in test["runs"]] for test in tests}
+        [stage] = json.loads((self.work / "grades/submissions/ada/grade.json").read_text())["sheet"]["stages"]
+        return {test["test"]: (test["tally"]["passed"], test["tally"]["failed"]) for test in stage["tests"]}
 
     def test_a_graded_stage_keeps_its_seeds_until_the_plan_is_asked_for(self):
-        fixed = {test: ["pass"] * 20 for test in PLAN}
-        planned = {test: ["pass"] * seeds for test, seeds in PLAN.items()}
+        fixed = dict.fromkeys(PLAN, (20, 0))
+        planned = {test: (seeds, 0) for test, seeds in PLAN.items()}
         self.assertNotEqual(fixed, planned)
         self.assertEqual(self.grade(LAB.reference(), "--seeds", "20"), fixed)
         self.assertEqual(self.grade(LAB.reference()), fixed)
         self.assertEqual(self.grade(LAB.reference(), "--seeds", "planned"), planned)
         self.assertEqual(self.grade(LAB.reference()), planned)
 
+    def test_the_manuals_recipe_gives_the_planned_seeds(self):
+        self.grade(LAB.reference())
+        course_key = (self.work / "grades/course.key").read_bytes().strip()
+        key = hmac.new(course_key, b"raftlab stage 1A", "sha256").hexdigest().encode()
+        seeds = sorted(int.from_bytes(hmac.digest(key, b"raftlab seed %d" % i, "sha256")[:8]) % 2**53 for i in range(20))
+        results = json.loads((self.work / "grades/submissions/ada/grade.json").read_text())["results"]
+        self.assertEqual(results["seeds"], [seed - seed % 27720 + k for k, seed in enumerate(seeds, 1)])
+
     def test_only_a_failing_test_gets_all_seeds(self):
-        bug = ROOT / "tests/kvserver/known_bugs/F25_no_lock.bug"  # it fails only the watched runs
-        verdicts = self.grade(solution_of(bug, LAB, LAB.reference()).files)
-        failed = {test for test, runs in verdicts.items() if set(runs) != {"pass"}}
-        self.assertTrue(failed)
-        self.assertEqual({test: len(runs) for test, runs in verdicts.items()}, PLAN | dict.fromkeys(failed, 20))
+        bug = ROOT / "tests/kvserver/known_bugs/F21_unlocks_before_write.bug"
+        tallies = self.grade(solution_of(bug, LAB, LAB.reference()).files, "--key", self.key)
+        rare = {test for test, (passed, failed) in tallies.items() if passed and failed}
+        self.assertTrue(0 < len(rare) < len(PLAN), tallies)
+        self.assertEqual({test: sum(tally) for test, tally in tallies.items()}, PLAN | dict.fromkeys(rare, 20))
 
 
 if __name__ == "__main__":

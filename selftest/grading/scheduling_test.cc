@@ -44,6 +44,19 @@ TEST(ProgressOfAClass, NeverFallsAndIgnoresKeptResultsInItsEstimate) {
   EXPECT_EQ(progress.Line(now), "2 of 10 graded, about 15 min left; eve 50%");
 }
 
+TEST(SeedPlan, AStageThatLosesATestGetsAllSeeds) {
+  const std::vector<grading::Test> listed = {{.name = "Raft2A.X", .stage = "2A", .points = 1},
+                                             {.name = "Raft2A.Y", .stage = "2A", .points = 1},
+                                             {.name = "Raft2B.X", .stage = "2B", .points = 1}};
+  std::vector<grading::Test> without_points = listed;
+  without_points[1].points = 0;
+  for (const auto& of_course : {std::vector{listed[0], listed[2]}, without_points}) {
+    SeedPlan plan = {{"Raft2A.X", 3}, {"Raft2A.Y", 3}, {"Raft2B.X", 3}};
+    WidenForLostTests(listed, of_course, &plan);
+    EXPECT_EQ(plan, (SeedPlan{{"Raft2B.X", 3}}));
+  }
+}
+
 class FakeGrading : public testing::Test {
  protected:
   FakeGrading() { campaign_.launches["fake"] = {.path = FAKE_TESTS}; }

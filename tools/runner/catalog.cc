@@ -138,7 +138,9 @@ absl::StatusOr<Catalog> LoadCatalog(const Site& site, Lister lister) {
     listed.insert(listed.end(), tests.begin(), tests.end());
     RETURN_IF_ERROR(ReadSeedPlan(SeedPlanPath(site.root, FolderOf(program)), &catalog.seed_plan));
   }
+  const std::vector<Test> ours = listed;
   course.Apply(&listed);
+  WidenForLostTests(ours, listed, &catalog.seed_plan);
   std::erase_if(listed, [&](const Test& test) {
     return course.exists() && course.FindStage(test.stage) == nullptr &&
            std::ranges::count(all_stages, test.stage, &Stage::name) > 0;

@@ -45,6 +45,19 @@ absl::Status ReadSeedPlan(const std::string& path, SeedPlan* plan) {
   return absl::OkStatus();
 }
 
+void WidenForLostTests(const std::vector<Test>& listed, const std::vector<Test>& of_course,
+                       SeedPlan* plan) {
+  std::set<std::string> stages;
+  for (const Test& test : listed) {
+    const auto kept = std::ranges::find(of_course, test.name, &Test::name);
+    const bool is_lost = kept == of_course.end() || (kept->points == 0 && test.points > 0);
+    if (is_lost && plan->contains(test.name)) stages.insert(test.stage);
+  }
+  for (const Test& test : listed) {
+    if (stages.contains(test.stage)) plan->erase(test.name);
+  }
+}
+
 size_t PlannedCount(const SeedPlan& plan, const std::string& test, size_t all) {
   const auto entry = plan.find(test);
   return entry == plan.end() ? all : std::min(entry->second, all);

@@ -37,6 +37,10 @@ using SeedPlan = std::map<std::string, size_t>;
 std::string SeedPlanPath(const std::string& root, const std::string& lab);
 absl::Status ReadSeedPlan(const std::string& path, SeedPlan* plan);
 
+// The plan relies on each test of a stage. So a stage gets all seeds if a course drops one of its tests, or takes its points.
+void WidenForLostTests(const std::vector<Test>& listed, const std::vector<Test>& of_course,
+                       SeedPlan* plan);
+
 // How many of `all` seeds the test gets if it passes.
 size_t PlannedCount(const SeedPlan& plan, const std::string& test, size_t all);
 
