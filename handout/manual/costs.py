@@ -23,7 +23,7 @@ def first_runs(build: Path, lab: Lab, names: Sequence[str]) -> list[dict[str, An
     jobs = [{"id": at, "test": name, "seed": _SEED, "strategy": "mix", "log": False} for at, name in enumerate(names)]
     worker = subprocess.run([build / f"tests/{lab.folder}_tests", "--worker", "--jobs", "2"], check=True, text=True,
                             input="".join(json.dumps(job) + "\n" for job in jobs), stdout=subprocess.PIPE)
-    return sorted(map(json.loads, worker.stdout.splitlines()), key=lambda answer: answer["id"])
+    return sorted(map(json.loads, worker.stdout.splitlines()), key=lambda answer: int(answer["id"]))
 
 
 def costs_text(build: Path, lab: Lab) -> str:

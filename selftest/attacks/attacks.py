@@ -181,7 +181,7 @@ def check_reports(out, place, lines):
                     wrong.append(f"{where} has {word}")
             if name.endswith((".html", ".csv")) and f"<script>alert('{place.mark}".encode() in text:
                 wrong.append(f"{where} has a script of a student's")
-            if b"\x1b" in text:
+            if b"\x1b" in text and not where.startswith("objects/"):  # machine code, which nobody prints
                 wrong.append(f"{where} has a terminal's escape")
             if len(text) > 20 << 20:
                 wrong.append(f"{where} has {len(text)} bytes")

@@ -75,7 +75,7 @@ class Everyday(HelpersCase):
         self.add("steps_1b.cc", "int Later() { return 0; }")
         said = self.tool("course", self.folder, "--no-build")
         self.assertRegex(said, r"NOT VERIFIED.*\n.*fill.cc: released with 1A\n.*steps_1b.cc: released with 1B")
-        without_helpers = {PLACE + "helpers.h", PLACE + "kv_1a_own_test.cc"}
+        without_helpers = {PLACE + "helpers.h", PLACE + "kv_1a_own_test.cc", "handout/pages/1A.md"}  # it lists the test
         self.assertCountEqual(publication_of(self.load()).files, without_helpers | {PLACE + "fill.cc"})
         self.add("kv_1a_hidden_test.cc", hidden_test("Kv1A", "Secret"))
         self.assertIn("fill.cc: withheld", self.tool("course", self.folder, "--no-build"))

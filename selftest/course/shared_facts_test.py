@@ -24,7 +24,7 @@ def fields_of(header: str, struct: str) -> list[str]:
 class SharedFactsTest(unittest.TestCase):
     def test_constants(self) -> None:
         for value, path, pattern in (
-                (runs.USUAL_SEEDS, "grading/commands.h", r'kDefaultGradeSeeds\[\] = "(\d+)"'),
+                (runs.USUAL_SEEDS, "tools/runner/seed_plan.h", r"kSeedsOfPlan = (\d+);"),
                 (environment._MOST_JOBS, "tests/harness/seeds.h", r"kMostJobs = (\d+);"),
                 (scenarios._MOST_TITLE_BYTES + len("\0"), "tests/harness/registry.h", r"char title\[(\d+)\]")):
             self.assertEqual(value, int(found_in(path, pattern)), path)

@@ -29,7 +29,8 @@ touch "$lab/part"{1..64}.h && printf '#include "part%s.h"\n' {1..64} >>"$lab/own
 submit 2 && matches 'kvserver/ has 7. C\+\+ files that are not given, and the limit is 64'
 cp "$work/own.hpp" "$lab/own.hpp" && rm "$lab"/part*.h && touch "$lab/Program.h"
 mkdir "$lab/old" && touch "$lab/old/server.cc"
-submit 0 && matches 'no other file needs them: kvserver/main.cc, kvserver/old/server.cc$' && matches 'earn 100.0 points with isolated servers, as in'
+submit 0 && matches 'no other file needs them: kvserver/main.cc, kvserver/old/server.cc$' && matches 'earn 100.0 points in'
+matches 'isolated servers give the same points'
 is 'the added files in the zip' "$(cmake -E tar tf "$work/handin.zip" | grep -E 'pp$|main|Program' | paste -sd,)" \
   'kvserver/my store.cpp,kvserver/own.hpp'
 

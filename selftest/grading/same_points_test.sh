@@ -42,7 +42,7 @@ sed -i '1i #include <names.h>' "$lab/lock.cc" && sed -i 's/sim::Random()()/NewNa
 prints '1C: 100.0 of' in_tree test 1C --seeds 2
 hash_of_replay() { in_tree replay Lock1C.ManyClients --seed 1 2>/dev/null | tail -n 1; }
 prints "^pass: .*$(hash_of_replay | sed 's/.*hash //')" hash_of_replay
-prints 'earn 100.0 points with isolated servers, as in' submit
+prints 'isolated servers give the same points' submit
 prints '1C 100.0' grade "$work/handin.zip"
 prints '1C 100.0' grade "$tree"
 
@@ -51,7 +51,7 @@ prints '1C 100.0' grade "$tree"
 sed -i 's/return RetryPut(args);/return Error::kMaybe;/
         s/while (!reply.has_value()) reply = .*GetReply.*/if (!reply.has_value()) return {};/' "$lab/clerk.cc"
 prints '1B: 4.7 of' in_tree test 1B --seed 1
-prints 'earn 4.7 points with isolated servers, as in' in_tree submit 1B --out "$work/handin.zip"
+prints 'earn 4.7 points in' in_tree submit 1B --out "$work/handin.zip"
 cp kvserver/clerk.cc "$lab"
 
 # A global counter gives all clients the same name at the grader.

@@ -130,7 +130,7 @@ TEST(ReportTextTest, WhatWasNotRunIsNotClaimed) {
   Results results = MakeResults({MakeResult("Raft2A.X", "2A", {kPass, kPass})});
   results.seeds.push_back(3);
   results.interrupted_by = 2;
-  EXPECT_THAT(SummaryText(results), HasSubstr("Interrupted: 1 run not done.\n"));
+  EXPECT_THAT(SummaryText(results), HasSubstr("Interrupted before the last run.\n"));
   EXPECT_THAT(SummaryText(results), Not(HasSubstr("confidence")));
 }
 

@@ -9,7 +9,7 @@ tool=$1 fake=$2 testdata=$3
 . "$(dirname "$0")/../checks.sh"
 root=$work/root steps=$work/root/handout/pages/steps last=$work/root/build/last.json
 mkdir -p "$work/build/tests" "$root"/{build,raft,tests/raft} "$steps"
-ln -s "$fake" "$work/build/tests/raft_tests"
+for program in raft_tests raft_judge; do ln -s "$fake" "$work/build/tests/$program"; done
 cp "$testdata/lab.json" "$root/raft/"
 touch "$root/MANIFEST.sha256"
 printf '%s\n' test,virtual_seconds,rpcs,bytes Raft2B.Backup,1,2000,1 Raft2B.Count,1,50,1 >"$root/tests/raft/costs.csv"

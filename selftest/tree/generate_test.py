@@ -122,7 +122,7 @@ class StepsTest(FolderTest):
 
     def test_a_failing_step_is_named_and_the_later_steps_run(self):
         self.assertEqual(self.generate(failing=None), (["check", "handout.manual"], True))
-        self.assertIn("the witnesses of known bugs", self.errors.getvalue())
+        self.assertIn("the witnesses and kill rates of known bugs", self.errors.getvalue())
 
 
 class RenamesTest(FolderTest):

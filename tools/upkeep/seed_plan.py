@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from handout.course.runs import USUAL_SEEDS
 from handout.files import read_text
 from handout.labs import Lab
 from handout.manual.costs import first_runs
@@ -13,8 +14,7 @@ from handout.manual.finished import Finished
 from handout.manual.runs import public_tests
 from tools.upkeep.kill_rates import Bug, known_bugs, rates_file
 
-FEWEST_SEEDS = 3
-ALL_SEEDS = 20
+_FEWEST_SEEDS = 3
 # A quarter of the promised 1 in 50, because the rates come from small samples.
 _MOST_ESCAPE = 1 / 200
 # A stage may cost as much as this many seeds for each test, unless its bugs need more.
@@ -33,7 +33,7 @@ class Test:
 
 def fit(tests: Sequence[Test], bugs: Sequence[Bug]) -> dict[str, int]:
     """Plans one stage. Adds one seed at a time, wherever it prevents the most escapes for its cost."""
-    seeds = {test.name: max(FEWEST_SEEDS, test.variants) for test in tests}
+    seeds = {test.name: max(_FEWEST_SEEDS, test.variants) for test in tests}
 
     def add_best(among: Sequence[Bug], unknown_bugs: float) -> bool:
         def gain(test: Test) -> float:
@@ -41,7 +41,7 @@ def fit(tests: Sequence[Test], bugs: Sequence[Bug]) -> dict[str, int]:
             known = sum(bug.escape(seeds) * bug.rates[test.name]
                         for bug in among if test.name in bug.rates and not bug.is_watched)
             unknown = unknown_bugs / ((count + 1) * (count + 2))
-            return (known + unknown) / test.cost if count < ALL_SEEDS else 0
+            return (known + unknown) / test.cost if count < USUAL_SEEDS else 0
 
         best = max(tests, key=gain)
         has_gain = gain(best) > 0

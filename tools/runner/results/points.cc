@@ -99,7 +99,7 @@ std::string PointsPolicy(const Countings& countings) {
       R"(Points: a test earns its weight times a factor of its pass rate over the seeds: all of
 them 1, from 99% 0.9, from 95% 0.75, from 80% 0.5, from 50% 0.25, else 0.
 A wrong answer (safety, linearizability) on any seed caps the factor at 0.5.
-By default, a test that passes its first seeds needs no more, and any other test gets all.
+By default, a test gets as many seeds as its plan says, and all of them once a run does not pass.
 Skipped runs, and runs that the framework could not finish, count neither way. If fewer than
 half of a test's runs count, the test is inconclusive and the grade needs review.
 If a submission fails a test with each of the first 5 seeds, or hangs with the first, the other
