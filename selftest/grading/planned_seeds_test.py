@@ -57,7 +57,9 @@ class PlannedSeedsTest(unittest.TestCase):
         tallies = self.grade(solution_of(bug, LAB, LAB.reference()).files, "--key", self.key)
         rare = {test for test, (passed, failed) in tallies.items() if passed and failed}
         self.assertTrue(0 < len(rare) < len(PLAN), tallies)
-        self.assertEqual({test: sum(tally) for test, tally in tallies.items()}, PLAN | dict.fromkeys(rare, 20))
+        always = {test for test, (passed, _) in tallies.items() if not passed}  # these stop after five failures
+        self.assertEqual({test: sum(tally) for test, tally in tallies.items()},
+                         PLAN | dict.fromkeys(rare, 20) | dict.fromkeys(always, 5))
 
 
 if __name__ == "__main__":
