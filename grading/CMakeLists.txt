@@ -44,10 +44,10 @@ add_custom_target(students_precompiled DEPENDS ${precompiled})
 add_dependencies(submissions students_precompiled)
 target_compile_definitions(submissions PRIVATE RAFTLAB_PRECOMPILED="${precompiled}")
 
-file(GLOB sources CONFIGURE_DEPENDS term/*.cc)
-raftlab_library(term SOURCES ${sources} DEPS reports submissions Threads::Threads)
+file(GLOB sources CONFIGURE_DEPENDS gradebook/*.cc)
+raftlab_library(gradebook SOURCES ${sources} DEPS reports submissions Threads::Threads)
 file(GLOB sources CONFIGURE_DEPENDS migrations/*.cc)
-raftlab_library(migrations INTO term SOURCES ${sources})
+raftlab_library(migrations INTO gradebook SOURCES ${sources})
 
 file(GLOB sources CONFIGURE_DEPENDS known_bugs/*.cc)
 list(FILTER sources EXCLUDE REGEX "_host[.]cc$")
@@ -63,7 +63,7 @@ endforeach()
 
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(FILTER sources EXCLUDE REGEX "(main|lend_command)[.]cc$")
-raftlab_library(grading SOURCES ${sources} DEPS term known_bugs)
+raftlab_library(grading SOURCES ${sources} DEPS gradebook known_bugs)
 raftlab_program(raftlab_staff "main.cc;lend_command.cc;../tools/runner/subcommands.cc;../tools/runner/tool.cc" grading command_line)
 raftlab_program(raftlab_reference "reference_main.cc;course_site.cc;../tools/runner/tool.cc" campaign command_line)
 add_dependencies(raftlab_reference sim)  # the tests need it anyway, and it keeps all cores busy meanwhile

@@ -13,6 +13,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "grading/gradebook/store.h"
 #include "grading/regrade.h"
 #include "grading/submissions/downloads.h"
 #include "grading/submissions/entries.h"
@@ -20,7 +21,6 @@
 #include "grading/submissions/unpack.h"
 #include "grading/tables/folders.h"
 #include "grading/tables/times.h"
-#include "grading/term/store.h"
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"
 

@@ -11,8 +11,8 @@
 
 #include "absl/status/statusor.h"
 #include "grading/commands.h"
+#include "grading/gradebook/grading_log.h"
 #include "grading/submissions/submissions.h"
-#include "grading/term/grading_log.h"
 #include "runner/labs.h"
 
 namespace grading {

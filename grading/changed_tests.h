@@ -5,9 +5,9 @@
 #ifndef RAFTLAB_GRADING_CHANGED_TESTS_H_
 #define RAFTLAB_GRADING_CHANGED_TESTS_H_
 
+#include "grading/gradebook/store.h"
 #include "grading/reports/staff_commands.h"
 #include "grading/tables/text.h"
-#include "grading/term/store.h"
 #include "runner/catalog.h"
 
 namespace grading {

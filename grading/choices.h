@@ -14,7 +14,7 @@
 
 #include "absl/status/statusor.h"
 #include "grading/commands.h"
-#include "grading/term/store.h"
+#include "grading/gradebook/store.h"
 
 namespace grading {
 

@@ -23,6 +23,14 @@
 #include "grading/export_folder.h"
 #include "grading/export_marks.h"
 #include "grading/export_subject.h"
+#include "grading/gradebook/decisions_document.h"
+#include "grading/gradebook/folder_lock.h"
+#include "grading/gradebook/log_html.h"
+#include "grading/gradebook/named_student.h"
+#include "grading/gradebook/semester.h"
+#include "grading/gradebook/stored_exports.h"
+#include "grading/gradebook/stored_reports.h"
+#include "grading/gradebook/time_zone.h"
 #include "grading/migrations/old_store.h"
 #include "grading/migrations/table_encodings.h"
 #include "grading/output_checks.h"
@@ -40,14 +48,6 @@
 #include "grading/reports/subject.h"
 #include "grading/skeletons.h"
 #include "grading/tables/numbers.h"
-#include "grading/term/decisions_document.h"
-#include "grading/term/folder_lock.h"
-#include "grading/term/log_html.h"
-#include "grading/term/named_student.h"
-#include "grading/term/stored_exports.h"
-#include "grading/term/stored_reports.h"
-#include "grading/term/term.h"
-#include "grading/term/time_zone.h"
 #include "runner/names.h"
 #include "runner/results/terminal.h"
 #include "runner/system/files.h"
@@ -210,20 +210,20 @@ absl::StatusOr<ColumnWishes> ReadWishes(const ExportOptions& options) {
 }
 
 // The student named on the command line, or the only one of the class.
-absl::StatusOr<const Grade*> ChooseGrade(const ExportOptions& options, const Term& term) {
-  const std::vector<Grade>& grades = term.grades.grades;
+absl::StatusOr<const Grade*> ChooseGrade(const ExportOptions& options, const Semester& semester) {
+  const std::vector<Grade>& grades = semester.grades.grades;
   if (options.submission.empty()) {
     if (grades.size() == 1) return &grades.front();
     return absl::InvalidArgumentError(
         absl::StrCat(options.format, " exports one submission: select it with --submission; ",
                      options.out_dir, " has ", grades.size(), "."));
   }
-  const auto later = term.students_of.find(options.submission);
+  const auto later = semester.students_of.find(options.submission);
   const bool is_only_a_submission =
-      later != term.students_of.end() &&
+      later != semester.students_of.end() &&
       std::ranges::count(grades, options.submission, &Grade::submission) == 0;
   if (is_only_a_submission) return &grades[later->second.front()];
-  absl::StatusOr<const Grade*> named = FindNamedStudent(term.grades, options.submission);
+  absl::StatusOr<const Grade*> named = FindNamedStudent(semester.grades, options.submission);
   if (!absl::IsNotFound(named.status())) return named;
   return absl::InvalidArgumentError(
       absl::StrCat("no submission in ", options.out_dir, " ", named.status().message()));
@@ -245,18 +245,19 @@ absl::Status CheckIsFinal(const ExportOptions& options, const Grade& grade) {
 }
 
 absl::StatusOr<std::string> MakeText(const ExportOptions& options, const Format& format,
-                                     const Term& term, const std::vector<std::string>& stages) {
-  if (options.submission.empty() && format.of_class) return format.of_class(term.grades);
+                                     const Semester& semester,
+                                     const std::vector<std::string>& stages) {
+  if (options.submission.empty() && format.of_class) return format.of_class(semester.grades);
   if (!format.of_grade) {
     return absl::InvalidArgumentError(
         absl::StrCat(options.format, " exports the whole class: leave out --submission."));
   }
-  ASSIGN_OR_RETURN(const auto grade, ChooseGrade(options, term));
+  ASSIGN_OR_RETURN(const auto grade, ChooseGrade(options, semester));
   // An autograder must answer at once, and its folder has only one student.
-  if (format.is_for_autograders() && term.grades.grades.size() > 1)
+  if (format.is_for_autograders() && semester.grades.grades.size() > 1)
     RETURN_IF_ERROR(CheckIsFinal(options, stages.empty() ? *grade : OnlyStages(*grade, stages)));
   // A platform may show the output to this student, so it has nobody else's changes, and with --stage none.
-  Term own = {.changes = term.changes};
+  Semester own = {.changes = semester.changes};
   std::erase_if(own.changes, [&](const auto& it) { return it.first != grade->submission; });
   if (options.stage.empty()) std::fputs(ChangesText(own).c_str(), stderr);
   return format.of_grade(*grade);
@@ -272,22 +273,22 @@ bool IsForGradebook(const ExportOptions& options) {
   return options.format == "canvas" || options.format == "moodle" || options.format == "worksheet";
 }
 
-// A row that has released a grade must not count as new for a later submission (term/decisions.h).
-absl::Status RecordExport(const std::string& out_dir, const Store& store, const Term& term,
+// A row that has released a grade must not count as new for a later submission (semester/decisions.h).
+absl::Status RecordExport(const std::string& out_dir, const Store& store, const Semester& semester,
                           const ExportRecord& record) {
-  if (DecisionsJson(term.decisions) != DecisionsJson(store.decisions)) {
+  if (DecisionsJson(semester.decisions) != DecisionsJson(store.decisions)) {
     RETURN_IF_ERROR(ConvertStore(out_dir, store));
-    RETURN_IF_ERROR(WriteDecisions(out_dir, term.decisions));
+    RETURN_IF_ERROR(WriteDecisions(out_dir, semester.decisions));
   }
   return WriteExportRecord(out_dir, record);
 }
 
 // What the staff must act on before the grades of these stages are final. Empty `stages` stand for all.
-std::vector<std::string> TasksOf(const ExportOptions& options, const Term& term,
+std::vector<std::string> TasksOf(const ExportOptions& options, const Semester& semester,
                                  const std::vector<std::string>& stages) {
-  const ClassGrades narrowed = stages.empty() ? ClassGrades() : OnlyStages(term.grades, stages);
-  const ClassGrades& grades = stages.empty() ? term.grades : narrowed;
-  std::vector<std::string> tasks = NoticesOf(term, stages);
+  const ClassGrades narrowed = stages.empty() ? ClassGrades() : OnlyStages(semester.grades, stages);
+  const ClassGrades& grades = stages.empty() ? semester.grades : narrowed;
+  std::vector<std::string> tasks = NoticesOf(semester, stages);
   const Balance balance = BalanceOf(grades);
   if (!balance.strangers.empty()) tasks.push_back(StrangersNote(balance));
   // A gradebook names the cells that it holds back, and `marks` has just written the sheets.
@@ -296,7 +297,7 @@ std::vector<std::string> TasksOf(const ExportOptions& options, const Term& term,
     for (const OpenMarking& open : OpenMarkings(grades))
       tasks.push_back(OpenMarkingNote(open, CommandsOf(options)));
   }
-  for (const std::string& note : CopyNotes(grades, term.copies)) tasks.push_back(note);
+  for (const std::string& note : CopyNotes(grades, semester.copies)) tasks.push_back(note);
   return tasks;
 }
 
@@ -325,7 +326,7 @@ std::vector<Test> TestsAsGraded(const Store& store, const Course& course) {
   return tests;
 }
 
-// The term has a copy of the runs that count. glibc would keep their freed blocks, although they are too
+// The semester has a copy of the runs that count. glibc would keep their freed blocks, although they are too
 // small for the long texts of an export.
 void ReleaseRuns(Store* store) {
   for (StoredResult& result : store->results) result.runs.tests.clear();
@@ -389,45 +390,45 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
   const Remarks changed_tests = RemarkOnChangedTests(site, catalog, store, state.commands);
   if (catalog.tests.empty()) catalog.tests = TestsAsGraded(store, catalog.course);
   if (!options.anonymous) lock.KeepFile();
-  Term term = CountTerm(catalog, tables, store);
-  AddRemarks(on_zone, &term);
+  Semester semester = CountSemester(catalog, tables, store);
+  AddRemarks(on_zone, &semester);
   ReleaseRuns(&store);
-  term.secret_seeds.hides_all = options.secret_seeds;
-  facts.view.secret_seeds = state.secret_seeds = term.secret_seeds;
+  semester.secret_seeds.hides_all = options.secret_seeds;
+  facts.view.secret_seeds = state.secret_seeds = semester.secret_seeds;
   // The output for one submission may reach that student. The changes come first, because `all` erases their traces.
   const bool is_for_staff = is_folder || (format->second.of_class && options.submission.empty());
-  if (is_for_staff) std::fputs(ChangesText(term).c_str(), stderr);
+  if (is_for_staff) std::fputs(ChangesText(semester).c_str(), stderr);
   PrintNotices(TextsOf(NoticesOnOptions(options)));
-  ASSIGN_OR_RETURN(facts.view.stages, StagesOfExport(options, term.grades));
+  ASSIGN_OR_RETURN(facts.view.stages, StagesOfExport(options, semester.grades));
   const std::vector<std::string>& stages = facts.view.stages;
   PrintNotices(NoticesOf({.remarks = changed_tests}, stages));
-  RemarkOnOpenDeadlines(options, term.grades, absl::Now(), &state.remarks);
+  RemarkOnOpenDeadlines(options, semester.grades, absl::Now(), &state.remarks);
   if (is_folder) {
-    if (options.anonymous && !stages.empty()) term.grades = OnlyStages(term.grades, stages);
+    if (options.anonymous && !stages.empty()) semester.grades = OnlyStages(semester.grades, stages);
     RETURN_IF_ERROR(options.format == "marks"
-                        ? ExportMarks(options, term, tables.marks)
-                        : ExportFolder(options, site, catalog.course, store, wishes, &term));
+                        ? ExportMarks(options, semester, tables.marks)
+                        : ExportFolder(options, site, catalog.course, store, wishes, &semester));
     if (options.format == "marks" && !options.course.empty())
       RETURN_IF_ERROR(RememberCourse(site, options.out_dir));
-    PrintNotices(TasksOf(options, term, stages));
+    PrintNotices(TasksOf(options, semester, stages));
     return kPassed;
   }
   if (options.format == "mail" || (options.format == "html" && !options.submission.empty())) {
     ASSIGN_OR_RETURN(facts.skeletons,
-                     ReadSkeletons(site, catalog.course, term.grades, options.out_dir));
+                     ReadSkeletons(site, catalog.course, semester.grades, options.out_dir));
   }
   if (options.format == "html" && is_for_staff) {
-    ASSIGN_OR_RETURN(facts.copies, FindReferenceCopies(term.grades, store, options.out_dir));
+    ASSIGN_OR_RETURN(facts.copies, FindReferenceCopies(semester.grades, store, options.out_dir));
     facts.log = LogHtml(store.log, options.out_dir);
   }
   if (IsForGradebook(options)) {
     ASSIGN_OR_RETURN(state.record, ReadExportRecord(options.out_dir, store));
   }
-  ASSIGN_OR_RETURN(const std::string text, MakeText(options, format->second, term, stages));
+  ASSIGN_OR_RETURN(const std::string text, MakeText(options, format->second, semester, stages));
   if (IsForGradebook(options))
-    RETURN_IF_ERROR(RecordExport(options.out_dir, store, term, state.record));
+    RETURN_IF_ERROR(RecordExport(options.out_dir, store, semester, state.record));
   if (is_for_staff) {
-    PrintNotices(TasksOf(options, term, stages));
+    PrintNotices(TasksOf(options, semester, stages));
     PrintNotices(TextsOf(state.remarks));
   }
   if (file) {

@@ -7,6 +7,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "grading/course_site.h"
+#include "grading/gradebook/semester.h"
+#include "grading/gradebook/stored_exports.h"
 #include "grading/migrations/old_store.h"
 #include "grading/migrations/unrecorded_reports.h"
 #include "grading/our_solutions.h"
@@ -18,8 +20,6 @@
 #include "grading/reports/gradebook.h"
 #include "grading/reports/similarity.h"
 #include "grading/skeletons.h"
-#include "grading/term/stored_exports.h"
-#include "grading/term/term.h"
 #include "runner/results/terminal.h"
 #include "runner/system/output_file.h"
 #include "runner/system/status_macros.h"
@@ -95,20 +95,21 @@ bool IsFolderFormat(const std::string& format) {
 }
 
 absl::Status ExportFolder(const ExportOptions& options, const Site& site, const Course& course,
-                          const Store& store, const ColumnWishes& wishes, Term* term) {
-  if (options.format != "all") return ExportFiles(options, site, term->grades);
-  if (options.anonymous) return ExportAnonymous(options, term->grades, term->secret_seeds);
+                          const Store& store, const ColumnWishes& wishes, Semester* semester) {
+  if (options.format != "all") return ExportFiles(options, site, semester->grades);
+  if (options.anonymous) return ExportAnonymous(options, semester->grades, semester->secret_seeds);
   if (!options.out.empty() || !options.submission.empty()) {
     return absl::InvalidArgumentError(
         "all rewrites every file of the folder: leave out --out and --submission.");
   }
   ASSIGN_OR_RETURN(const auto skeletons,
-                   ReadSkeletons(site, course, term->grades, options.out_dir));
+                   ReadSkeletons(site, course, semester->grades, options.out_dir));
   ASSIGN_OR_RETURN(ExportRecord record, ReadExportRecord(options.out_dir, store));
   RETURN_IF_ERROR(RememberCourse(site, options.out_dir));
   RETURN_IF_ERROR(ConvertStore(options.out_dir, store));
-  ASSIGN_OR_RETURN(term->copies, FindReferenceCopies(term->grades, store, options.out_dir));
-  RETURN_IF_ERROR(WriteTerm(term, store, std::move(record), options.out_dir, wishes, skeletons));
+  ASSIGN_OR_RETURN(semester->copies, FindReferenceCopies(semester->grades, store, options.out_dir));
+  RETURN_IF_ERROR(
+      WriteSemester(semester, store, std::move(record), options.out_dir, wishes, skeletons));
   return KeepSkeletons(skeletons, course, options.out_dir);
 }
 

@@ -9,8 +9,8 @@
 
 #include "absl/status/status.h"
 #include "grading/commands.h"
+#include "grading/gradebook/semester.h"
 #include "grading/reports/columns.h"
-#include "grading/term/term.h"
 
 namespace grading {
 
@@ -18,7 +18,7 @@ bool IsFolderFormat(const std::string& format);
 
 // `grades` were counted from `store`. They may get more remarks.
 absl::Status ExportFolder(const ExportOptions& options, const Site& site, const Course& course,
-                          const Store& store, const ColumnWishes& wishes, Term* term);
+                          const Store& store, const ColumnWishes& wishes, Semester* semester);
 
 }  // namespace grading
 

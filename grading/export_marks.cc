@@ -64,10 +64,10 @@ void AddOpenParts(const MarkedWork& version, WorkToMark* it) {
 }
 
 // In the order of the students' names.
-std::vector<WorkToMark> FindWorkToMark(const Term& term, const std::string& assignment,
+std::vector<WorkToMark> FindWorkToMark(const Semester& semester, const std::string& assignment,
                                        const std::vector<MarkRow>& rows) {
   std::map<std::string, WorkToMark> by_who;
-  for (const Grade& grade : term.grades.grades) {
+  for (const Grade& grade : semester.grades.grades) {
     const MarkedWork* const work = WorkOf(grade, assignment);
     if (work == nullptr) continue;
     const std::string who = work->team.empty() ? grade.identifier : "all of " + work->team;
@@ -75,7 +75,7 @@ std::vector<WorkToMark> FindWorkToMark(const Term& term, const std::string& assi
     it.students.push_back(&grade);
     if (it.work->marks.empty()) it.work = work;  // an adjustment has replaced a member's marks
     AddOpenParts(*work, &it);
-    for (const WorkVersion& rival : term.rivals.at(grade.submission)) {
+    for (const WorkVersion& rival : semester.rivals.at(grade.submission)) {
       if (rival.work.assignment == assignment) AddOpenParts(rival.work, &it);
     }
   }
@@ -212,12 +212,12 @@ absl::StatusOr<std::vector<Marking>> ChooseMarkings(const ExportOptions& options
 
 }  // namespace
 
-absl::Status ExportMarks(const ExportOptions& options, const Term& term,
+absl::Status ExportMarks(const ExportOptions& options, const Semester& semester,
                          const std::vector<MarkRow>& rows) {
   RETURN_IF_ERROR(CheckMarksOptions(options));
-  ASSIGN_OR_RETURN(const auto markings, ChooseMarkings(options, term.grades));
+  ASSIGN_OR_RETURN(const auto markings, ChooseMarkings(options, semester.grades));
   for (const Marking& marking : markings) {
-    const std::vector<WorkToMark> all = FindWorkToMark(term, marking.assignment, rows);
+    const std::vector<WorkToMark> all = FindWorkToMark(semester, marking.assignment, rows);
     if (all.empty()) {
       Print(PlainText(absl::StrCat(marking.assignment,
                                    " needs no new sheet: every submission already has its rows in ",

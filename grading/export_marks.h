@@ -10,13 +10,13 @@
 
 #include "absl/status/status.h"
 #include "grading/commands.h"
-#include "grading/term/mark_sheets.h"
-#include "grading/term/term.h"
+#include "grading/gradebook/mark_sheets.h"
+#include "grading/gradebook/semester.h"
 
 namespace grading {
 
 // `rows` are those of the sheets that are there.
-absl::Status ExportMarks(const ExportOptions& options, const Term& term,
+absl::Status ExportMarks(const ExportOptions& options, const Semester& semester,
                          const std::vector<MarkRow>& rows);
 
 }  // namespace grading

@@ -23,6 +23,10 @@
 #include "grading/course_site.h"
 #include "grading/grade_class.h"
 #include "grading/grade_outcome.h"
+#include "grading/gradebook/folder_lock.h"
+#include "grading/gradebook/semester.h"
+#include "grading/gradebook/stored_exports.h"
+#include "grading/gradebook/time_zone.h"
 #include "grading/hidden_places.h"
 #include "grading/kept_branches.h"
 #include "grading/log_entries.h"
@@ -40,10 +44,6 @@
 #include "grading/submissions/crypto.h"
 #include "grading/submissions/machine_faults.h"
 #include "grading/tables/times.h"
-#include "grading/term/folder_lock.h"
-#include "grading/term/stored_exports.h"
-#include "grading/term/term.h"
-#include "grading/term/time_zone.h"
 #include "grading/withdraw.h"
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
@@ -61,7 +61,7 @@ struct Prepared {
   GradeOptions options;
   Catalog catalog;  // all stages
   GradingPlan plan;
-  TermTables tables;
+  SemesterTables tables;
   Store store;
   std::vector<DownloadRemarks> download_remarks;
 };
@@ -81,7 +81,7 @@ using CommitOfStage =
 absl::StatusOr<std::set<NeededCommit>> NeededCommits(const Prepared& prepared,
                                                      const std::set<CommitOfStage>& own) {
   ASSIGN_OR_RETURN(Store store, ReadStore(prepared.options.out));
-  std::set<NeededCommit> needed = CountTerm(prepared.catalog, prepared.tables, store).commits;
+  std::set<NeededCommit> needed = CountSemester(prepared.catalog, prepared.tables, store).commits;
   size_t others = 0;
   for (StoredResult& result : store.results) {
     const auto& stages = prepared.plan.catalog.stages;
@@ -91,7 +91,7 @@ absl::StatusOr<std::set<NeededCommit>> NeededCommits(const Prepared& prepared,
     });
   }
   std::erase_if(store.results, [](const StoredResult& it) { return it.receipts.empty(); });
-  if (others > 0) needed.merge(CountTerm(prepared.catalog, prepared.tables, store).commits);
+  if (others > 0) needed.merge(CountSemester(prepared.catalog, prepared.tables, store).commits);
   return needed;
 }
 
@@ -144,17 +144,17 @@ absl::StatusOr<std::vector<SubmissionPath>> OtherVersions(
     return std::vector{StoredSubmission(submissions.front().name, out)};
   }
   ASSIGN_OR_RETURN(const Store store, ReadStore(out));
-  Term term = CountTerm(prepared.catalog, prepared.tables, store);
+  Semester semester = CountSemester(prepared.catalog, prepared.tables, store);
   std::set<size_t> students;
   for (const SubmissionPath& from : submissions) {
-    const std::vector<size_t>& senders = term.students_of[from.name];
+    const std::vector<size_t>& senders = semester.students_of[from.name];
     students.insert(senders.begin(), senders.end());
   }
   std::map<std::pair<size_t, std::string>, std::vector<std::string>> versions;  // by student, stage
   for (const StoredResult& result : store.results) {
     if (std::ranges::count(prepared.plan.catalog.stages, result.stage(), &Stage::name) == 0)
       continue;
-    for (const size_t student : term.students_of[result.submission]) {
+    for (const size_t student : semester.students_of[result.submission]) {
       if (students.contains(student))
         versions[{student, result.stage()}].push_back(result.submission);
     }
@@ -243,7 +243,7 @@ absl::Status CheckRequestedFiles(const GradeOptions& options,
 }
 
 // Counts all grades of the folder, and writes the reports. Only then is the entry finished.
-absl::StatusOr<Term> Finish(const Prepared& prepared, const Site& site, bool ends_entry) {
+absl::StatusOr<Semester> Finish(const Prepared& prepared, const Site& site, bool ends_entry) {
   const std::string& out = prepared.options.out;
   ASSIGN_OR_RETURN(Store store, ReadStore(out));
   if (ends_entry) {
@@ -252,19 +252,19 @@ absl::StatusOr<Term> Finish(const Prepared& prepared, const Site& site, bool end
   }
   store.settings = prepared.store.settings;
   if (prepared.options.withdraw) NoteChoicesThatCount(&store);
-  Term term = CountTerm(prepared.catalog, prepared.tables, store);
+  Semester semester = CountSemester(prepared.catalog, prepared.tables, store);
   const Course& course = prepared.catalog.course;
-  ASSIGN_OR_RETURN(const Skeletons skeletons, ReadSkeletons(site, course, term.grades, out));
-  ASSIGN_OR_RETURN(term.copies, FindReferenceCopies(term.grades, store, out));
+  ASSIGN_OR_RETURN(const Skeletons skeletons, ReadSkeletons(site, course, semester.grades, out));
+  ASSIGN_OR_RETURN(semester.copies, FindReferenceCopies(semester.grades, store, out));
   // This comes before the writes, after which no command could find the changes again.
-  Print(ChangesText(term, FirstScores::kOmitted));
-  PostponeOtherNotices(StagesAtHand(prepared.plan.catalog.stages, term.grades), &term);
+  Print(ChangesText(semester, FirstScores::kOmitted));
+  PostponeOtherNotices(StagesAtHand(prepared.plan.catalog.stages, semester.grades), &semester);
   ASSIGN_OR_RETURN(ExportRecord record, ReadExportRecord(out, store));
-  RETURN_IF_ERROR(WriteTerm(&term, store, std::move(record), out, {}, skeletons));
+  RETURN_IF_ERROR(WriteSemester(&semester, store, std::move(record), out, {}, skeletons));
   RETURN_IF_ERROR(KeepSkeletons(skeletons, course, out));
-  RETURN_IF_ERROR(WriteRequestedFiles(prepared.options, term.grades));
+  RETURN_IF_ERROR(WriteRequestedFiles(prepared.options, semester.grades));
   if (ends_entry) RETURN_IF_ERROR(WriteLog(out, store.log));
-  return term;
+  return semester;
 }
 
 absl::StatusOr<int> SavePlan(const GradeOptions& options, const GradingPlan& plan,
@@ -287,11 +287,11 @@ absl::StatusOr<int> SavePlan(const GradeOptions& options, const GradingPlan& pla
 absl::StatusOr<int> Merge(const Prepared& prepared, const Site& site) {
   const std::string& out = prepared.options.out;
   ASSIGN_OR_RETURN(const std::vector<int> left, PartsLeft(out));
-  ASSIGN_OR_RETURN(const Term term, Finish(prepared, site, /*ends_entry=*/left.empty()));
-  PrintOutcome(prepared.plan.catalog.stages, term, {}, {}, prepared.options.out);
+  ASSIGN_OR_RETURN(const Semester semester, Finish(prepared, site, /*ends_entry=*/left.empty()));
+  PrintOutcome(prepared.plan.catalog.stages, semester, {}, {}, prepared.options.out);
   if (left.empty()) {
     Print(absl::StrCat("All parts are graded: see ", out, "/grades.html\n"));
-    return ExitCodeOf(term.grades);
+    return ExitCodeOf(semester.grades);
   }
   return absl::UnavailableError(
       absl::StrCat(left.size() == 1 ? "1 part is" : absl::StrCat(left.size(), " parts are"),
@@ -371,11 +371,11 @@ absl::StatusOr<std::vector<SubmissionPath>> FindAll(Prepared* prepared) {
 
 // A new row of a table is about the files and results that count now, and not about the next ones.
 absl::Status KeepDecisions(const Prepared& prepared) {
-  const TermTables& tables = prepared.tables;
-  if (tables.marks.empty() && std::ranges::all_of(tables.rules, &Rule::is_late_term))
+  const SemesterTables& tables = prepared.tables;
+  if (tables.marks.empty() && std::ranges::all_of(tables.rules, &Rule::is_about_lateness))
     return absl::OkStatus();
   return WriteDecisions(prepared.options.out,
-                        CountTerm(prepared.catalog, prepared.tables, prepared.store).decisions);
+                        CountSemester(prepared.catalog, prepared.tables, prepared.store).decisions);
 }
 
 // Stores what must not depend on the results that are about to change.
@@ -406,9 +406,10 @@ absl::StatusOr<int> GradeAndReport(const Prepared& prepared,
     RETURN_IF_ERROR(RemovePart(options.out, options.part));
     return kPassed;
   }
-  ASSIGN_OR_RETURN(const Term term, Finish(prepared, site, /*ends_entry=*/true));
-  PrintOutcome(prepared.plan.catalog.stages, term, submissions, graded->kept, prepared.options.out);
-  if (const int64_t until = term.secret_seeds.LastSecond(); until != 0) {
+  ASSIGN_OR_RETURN(const Semester semester, Finish(prepared, site, /*ends_entry=*/true));
+  PrintOutcome(prepared.plan.catalog.stages, semester, submissions, graded->kept,
+               prepared.options.out);
+  if (const int64_t until = semester.secret_seeds.LastSecond(); until != 0) {
     Print(absl::StrCat("Work may be handed in until ", TimeText(until),
                        ", so the students' reports hide its seeds. Afterwards, `./lab export all ",
                        command_line::ForShell(options.out), "` adds them.\n"));
@@ -416,7 +417,7 @@ absl::StatusOr<int> GradeAndReport(const Prepared& prepared,
   Print(absl::StrFormat("%d graded in %.0f s: see %s\n", submissions.size(),
                         absl::ToDoubleSeconds(absl::Now() - start),
                         (std::filesystem::path(options.out) / "grades.html").string()));
-  return graded->has_fault ? kFault : ExitCodeOf(term.grades);
+  return graded->has_fault ? kFault : ExitCodeOf(semester.grades);
 }
 
 absl::StatusOr<int> WithdrawAndReport(const GradeOptions& given, Prepared prepared,
@@ -425,8 +426,8 @@ absl::StatusOr<int> WithdrawAndReport(const GradeOptions& given, Prepared prepar
   if (!prepared.store.log.empty()) RETURN_IF_ERROR(PrepareFolder(prepared, site));
   ASSIGN_OR_RETURN(const Withdrawal withdrawal, Withdraw(given, prepared.catalog));
   prepared.plan.catalog.stages = withdrawal.stages;
-  ASSIGN_OR_RETURN(const Term term, Finish(prepared, site, /*ends_entry=*/false));
-  PrintOutcome(withdrawal.stages, term, {}, {}, given.out);
+  ASSIGN_OR_RETURN(const Semester semester, Finish(prepared, site, /*ends_entry=*/false));
+  PrintOutcome(withdrawal.stages, semester, {}, {}, given.out);
   Print(PlainText(withdrawal.text));
   return kPassed;
 }

@@ -76,15 +76,15 @@ std::string LineOf(const Grade& grade, bool kept, int width) {
   return line + (kept ? "  (as before)\n" : "\n");
 }
 
-// The final points of the students whose submissions were named. `grades` are the term's, narrowed.
-std::string LinesOf(const Term& term, const ClassGrades& grades,
+// The final points of the students whose submissions were named. `grades` are the semester's, narrowed.
+std::string LinesOf(const Semester& semester, const ClassGrades& grades,
                     const std::vector<SubmissionPath>& submissions,
                     const std::set<std::string>& kept) {
   std::map<size_t, bool> students;  // true if nothing was run for the student
   int width = 0;
   for (const SubmissionPath& from : submissions) {
-    const auto found = term.students_of.find(from.name);
-    if (found == term.students_of.end()) continue;
+    const auto found = semester.students_of.find(from.name);
+    if (found == semester.students_of.end()) continue;
     for (const size_t student : found->second) {
       students.emplace(student, true).first->second &= kept.contains(from.name);
       width = std::max(width, WidthOf(grades.grades[student].submission));
@@ -93,7 +93,7 @@ std::string LinesOf(const Term& term, const ClassGrades& grades,
   std::string text;
   for (const auto& [student, is_kept] : students) {
     const Grade& grade = grades.grades[student];
-    const bool has_changed = term.changes.contains(grade.submission);
+    const bool has_changed = semester.changes.contains(grade.submission);
     text += LineOf(grade, is_kept && !has_changed, width);
   }
   return text;
@@ -113,18 +113,19 @@ std::vector<std::string> StagesAtHand(const std::vector<Stage>& graded, const Cl
   return stages;
 }
 
-void PrintOutcome(const std::vector<Stage>& graded, const Term& term,
+void PrintOutcome(const std::vector<Stage>& graded, const Semester& semester,
                   const std::vector<SubmissionPath>& submissions, const std::set<std::string>& kept,
                   const std::string& folder) {
-  const std::vector<std::string> stages = StagesAtHand(graded, term.grades);
-  const ClassGrades grades = OnlyStages(term.grades, stages);
+  const std::vector<std::string> stages = StagesAtHand(graded, semester.grades);
+  const ClassGrades grades = OnlyStages(semester.grades, stages);
   std::string text;
-  for (const std::string& notice : NoticesOf(term, stages))
+  for (const std::string& notice : NoticesOf(semester, stages))
     absl::StrAppend(&text, PlainText(notice), "\n");
-  for (const std::string& note : CopyNotes(grades, term.copies)) absl::StrAppend(&text, note, "\n");
+  for (const std::string& note : CopyNotes(grades, semester.copies))
+    absl::StrAppend(&text, note, "\n");
   text += BalanceText(grades, {.folder = folder});
-  Print(absl::StrCat(LinesOf(term, grades, submissions, kept), text.starts_with("\n") ? "" : "\n",
-                     text, "\n"));
+  Print(absl::StrCat(LinesOf(semester, grades, submissions, kept),
+                     text.starts_with("\n") ? "" : "\n", text, "\n"));
 }
 
 }  // namespace grading

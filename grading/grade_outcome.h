@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "grading/gradebook/semester.h"
 #include "grading/submissions/submissions.h"
-#include "grading/term/term.h"
 
 namespace grading {
 
@@ -19,7 +19,7 @@ std::vector<std::string> StagesAtHand(const std::vector<Stage>& graded, const Cl
 
 // Prints the scores of the submissions, the notices and the summary, all only about the assignments of the
 // `graded` stages. No test has run for the `kept` submissions. `folder` has the grades.
-void PrintOutcome(const std::vector<Stage>& graded, const Term& term,
+void PrintOutcome(const std::vector<Stage>& graded, const Semester& semester,
                   const std::vector<SubmissionPath>& submissions, const std::set<std::string>& kept,
                   const std::string& folder);
 

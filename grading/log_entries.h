@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Turns a command into an entry of the log (term/grading_log.h).
+// Turns a command into an entry of the log (semester/grading_log.h).
 
 #ifndef RAFTLAB_GRADING_LOG_ENTRIES_H_
 #define RAFTLAB_GRADING_LOG_ENTRIES_H_
@@ -9,7 +9,7 @@
 
 #include "absl/status/statusor.h"
 #include "grading/commands.h"
-#include "grading/term/store.h"
+#include "grading/gradebook/store.h"
 
 namespace grading {
 

@@ -6,8 +6,8 @@
 #include <filesystem>
 
 #include "absl/strings/str_cat.h"
+#include "grading/gradebook/stored_reports.h"
 #include "grading/tables/folders.h"
-#include "grading/term/stored_reports.h"
 #include "runner/system/output_file.h"
 #include "runner/system/status_macros.h"
 

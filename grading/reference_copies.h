@@ -9,8 +9,8 @@
 #include <string>
 
 #include "absl/status/statusor.h"
+#include "grading/gradebook/store.h"
 #include "grading/reports/balance.h"
-#include "grading/term/store.h"
 
 namespace grading {
 

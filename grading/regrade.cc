@@ -10,11 +10,11 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
+#include "grading/gradebook/store.h"
 #include "grading/reports/review.h"
 #include "grading/stage_runs.h"
 #include "grading/students/owners.h"
 #include "grading/tables/folders.h"
-#include "grading/term/store.h"
 #include "runner/submit_note.h"
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"

@@ -6,8 +6,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "grading/course_site.h"
+#include "grading/gradebook/store.h"
 #include "grading/reports/gradebook.h"
-#include "grading/term/store.h"
 #include "labgob/json.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"

@@ -13,8 +13,8 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "grading/grade_one.h"
+#include "grading/gradebook/stored_result.h"
 #include "grading/stage_build.h"
-#include "grading/term/stored_result.h"
 
 namespace grading {
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "grading/term/decisions.h"
+#include "grading/gradebook/decisions.h"
 #include "runner/results/grade.h"
 
 namespace grading {

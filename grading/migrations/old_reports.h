@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "grading/term/term.h"
+#include "grading/gradebook/semester.h"
 
 namespace grading {
 

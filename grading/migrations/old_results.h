@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "grading/term/stored_result.h"
+#include "grading/gradebook/stored_result.h"
 #include "runner/results/grade.h"
 
 namespace grading {

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "grading/gradebook/log_records.h"
 #include "grading/migrations/old_results.h"
-#include "grading/term/log_records.h"
 
 namespace grading {
 

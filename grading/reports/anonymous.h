@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Reports without names: each submission gets a code, which stays the same for the whole term. The
+// Reports without names: each submission gets a code, which stays the same for the whole semester. The
 // file names.csv in the folder of the grades says whose code it is.
 
 #ifndef RAFTLAB_GRADING_REPORTS_ANONYMOUS_H_

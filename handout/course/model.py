@@ -26,7 +26,7 @@ class Course:
     root: Path  # of Raftlab
     name: str
     skeleton: str  # "guided" or "bare"
-    shares: dict[str, float]  # percent of the course, by stage, in the order of the term
+    shares: dict[str, float]  # percent of the course, by stage, in the order of the semester
     released: list[str]  # the first stages: students may see them
     absent: list[str]  # the stages of Raftlab and of the own labs that the course leaves out
     points: Points  # only the changed ones

@@ -80,7 +80,7 @@ class LaterFormat(Problem):
 class Published(NamedTuple):
     name: str
     skeleton: str
-    stages: list[str]  # in the order of the term
+    stages: list[str]  # in the order of the semester
     text: str  # the whole file
     fields: dict[str, Any]  # all of the file as JSON, except its time
     files: Files

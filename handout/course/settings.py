@@ -33,7 +33,7 @@ class Settings:
     name: str
     skeleton: str
     released: str | None  # None stands for the first stage
-    shares: dict[str, float]  # in the order of the term
+    shares: dict[str, float]  # in the order of the semester
     points: dict[str, float]
     dropped: list[str]
     limits: Table  # by the rule's id; limits.py checks the values

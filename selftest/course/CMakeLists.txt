@@ -27,12 +27,12 @@ if(TARGET raftlab_student_package)  # only that build has the archives
 endif()
 if(LAB_SOLUTION)
   raftlab_check(course_handouts ABOUT handout/course handout/pages tools/publish COMMAND ${python} ${here}/handouts_test.py)
-  raftlab_check(course_grades ABOUT handout/course grading/term grading/reports/gradebook* grading/reports/assignments_*
+  raftlab_check(course_grades ABOUT handout/course grading/gradebook grading/reports/gradebook* grading/reports/assignments_*
                 COMMAND ${python} ${here}/grades_test.py)
   raftlab_check(course_limits ABOUT handout/course tests/*/rules.h sim/world/adjustable* tools/runner/course*
                       grading/course_site* grading/judge_version*
                 COMMAND ${python} ${here}/limits_test.py Entries Runs)
-  raftlab_check(course_marks ABOUT handout/course ${class_reports} grading/term docs/marks.md
+  raftlab_check(course_marks ABOUT handout/course ${class_reports} grading/gradebook docs/marks.md
                 NEEDS chromium COMMAND ${python} ${here}/marks_test.py)
   raftlab_check(typed_name ABOUT lab handout/problem.py tools/command_line ${terminal} grading/*.cc
                 COMMAND ${python} ${here}/typed_name_test.py)

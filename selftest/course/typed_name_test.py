@@ -20,7 +20,7 @@ from handout.problem import COMMAND, Problem, Verbatim, with_typed_name
 # These write to the terminal without Print(), Complain() or Say(). Each has no command, or calls WithTypedName().
 DIRECT_WRITERS = {"grading/export_command.cc", "grading/grade_class.cc", "grading/lend_command.cc",
                   "grading/migrations/unrecorded_reports.cc", "tools/runner/system/generated_files.cc",
-                  "grading/stage_build.cc", "grading/term/folder_lock.cc", "tools/command_line/arguments.cc",
+                  "grading/stage_build.cc", "grading/gradebook/folder_lock.cc", "tools/command_line/arguments.cc",
                   "tools/runner/replay_command.cc", "tools/runner/results/terminal.cc",
                   "tools/runner/solution/home_build.cc", "tools/serve/command/banner.cc", "tools/serve/say.cc"}
 

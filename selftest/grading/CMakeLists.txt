@@ -9,13 +9,13 @@ target_compile_definitions(reports_test PRIVATE RAFTLAB_GOLDENS="${CMAKE_CURRENT
                                                 FAKE_TESTS="$<TARGET_FILE:fake_tests>")
 add_dependencies(reports_test fake_tests)
 
-raftlab_unit_test(term_test
-  SOURCES tables_test.cc term_arrivals_test.cc term_examples_test.cc term_git_test.cc term_order_test.cc term_people_test.cc term_property_test.cc
-          term_exports_test.cc term_gradebook_test.cc term_invariants_test.cc term_marks_test.cc term_regrade_test.cc term_rules_test.cc term_semester_test.cc
-          term_audience_test.cc term_notices_test.cc term_uploads_test.cc term_causes_test.cc term_seeds_test.cc
-          term_unknowns_test.cc
-  ABOUT docs/deadlines.md selftest/grading/testdata DEPS term)
-target_compile_definitions(term_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+raftlab_unit_test(gradebook_test
+  SOURCES tables_test.cc gradebook_arrivals_test.cc gradebook_examples_test.cc gradebook_git_test.cc gradebook_order_test.cc gradebook_people_test.cc gradebook_property_test.cc
+          gradebook_exports_test.cc gradebook_totals_test.cc gradebook_invariants_test.cc gradebook_marks_test.cc gradebook_regrade_test.cc gradebook_rules_test.cc whole_semester_test.cc
+          gradebook_audience_test.cc gradebook_notices_test.cc gradebook_uploads_test.cc gradebook_causes_test.cc gradebook_seeds_test.cc
+          gradebook_unknowns_test.cc
+  ABOUT docs/deadlines.md selftest/grading/testdata DEPS gradebook)
+target_compile_definitions(gradebook_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 raftlab_unit_test(submissions_test
   SOURCES added_files_test.cc archive_test.cc crypto_test.cc documents_test.cc intake_test.cc selection_test.cc skeletons_test.cc
@@ -31,25 +31,25 @@ set(here ${CMAKE_CURRENT_SOURCE_DIR})
 raftlab_check(slurm ABOUT grading/cluster COMMAND ${here}/slurm_test.sh ${PROJECT_SOURCE_DIR})
 raftlab_check(html_reports ABOUT ${class_reports} made_up_class COMMAND ${here}/html_test.sh $<TARGET_FILE:made_up_class>)
 raftlab_check(large_html_reports LONG COMMAND ${here}/html_test.sh $<TARGET_FILE:made_up_class> --large)
-raftlab_check(export_command ABOUT ${class_reports} grading/term made_up_class
+raftlab_check(export_command ABOUT ${class_reports} grading/gradebook made_up_class
               NEEDS xmllint COMMAND ${here}/export_test.sh ${tool} $<TARGET_FILE:made_up_class>)
 
 # Each graded submission costs seconds of compiling. So own_files is the everyday case of a class.
 set(class_test ${CMAKE_COMMAND} -E env RAFTLAB=${tool} ${PROJECT_SOURCE_DIR}/bench/class.sh)
-raftlab_check(one_submission QUICK ABOUT ${class_reports} grading/term tests/raft handout/*.py handout/skeletons
+raftlab_check(one_submission QUICK ABOUT ${class_reports} grading/gradebook tests/raft handout/*.py handout/skeletons
               COMMAND ${here}/one_submission_test.sh ${tool} ${PROJECT_SOURCE_DIR})
 raftlab_check(class LONG COMMAND ${class_test} --seeds 1 reference_zip old_term_commit type_error)
 raftlab_check(handing_in LONG COMMAND ${here}/handing_in_test.sh ${tool})
-raftlab_check(repositories ABOUT grading/term grading/classroom50 COMMAND ${here}/repositories_test.sh ${tool})
-raftlab_check(regrade ABOUT grading/term COMMAND ${here}/regrade_test.sh ${tool})
-raftlab_check(choices ABOUT grading/term NEEDS python3 COMMAND python3 -B ${here}/choices_test.py ${tool})
-raftlab_check(grading_log ABOUT grading/term NEEDS python3 COMMAND python3 -B ${here}/log_test.py ${tool})
-raftlab_check(withdraw ABOUT grading/term NEEDS jq COMMAND ${here}/withdraw_test.sh ${tool})
+raftlab_check(repositories ABOUT grading/gradebook grading/classroom50 COMMAND ${here}/repositories_test.sh ${tool})
+raftlab_check(regrade ABOUT grading/gradebook COMMAND ${here}/regrade_test.sh ${tool})
+raftlab_check(choices ABOUT grading/gradebook NEEDS python3 COMMAND python3 -B ${here}/choices_test.py ${tool})
+raftlab_check(grading_log ABOUT grading/gradebook NEEDS python3 COMMAND python3 -B ${here}/log_test.py ${tool})
+raftlab_check(withdraw ABOUT grading/gradebook NEEDS jq COMMAND ${here}/withdraw_test.sh ${tool})
 add_library(failing_files MODULE failing_files.cc)
 target_link_libraries(failing_files PRIVATE ${CMAKE_DL_LIBS})
 target_compile_options(failing_files PRIVATE -U_FORTIFY_SOURCE)  # that would define open() and read() in its headers
 set(file_faults python3 -B ${here}/file_faults_test.py ${tool} $<TARGET_FILE:failing_files>)
-raftlab_check(file_faults ABOUT grading/term grading/reports/export.* failing_files NEEDS python3 COMMAND ${file_faults} Everyday)
+raftlab_check(file_faults ABOUT grading/gradebook grading/reports/export.* failing_files NEEDS python3 COMMAND ${file_faults} Everyday)
 raftlab_check(file_faults_long LONG NEEDS python3 xz COMMAND ${file_faults} Long)
 add_library(stopped_clock MODULE laws/stopped_clock.cc)
 set(laws env PYTHONPATH=${PROJECT_SOURCE_DIR} python3 -B ${here}/laws ${tool} ${CMAKE_CXX_COMPILER}
@@ -58,10 +58,10 @@ set(laws env PYTHONPATH=${PROJECT_SOURCE_DIR} python3 -B ${here}/laws ${tool} ${
 raftlab_check(grading_laws ABOUT selftest/grading/laws raftlab_staff failing_files stopped_clock NEEDS python3 git
               COMMAND ${laws} --seeds 326 326)
 raftlab_check(grading_laws_long LONG NEEDS python3 git COMMAND ${laws} --seeds 1 10 --long)
-raftlab_check(safe_outputs ABOUT grading/term grading/reports/export.* made_up_class NEEDS python3
+raftlab_check(safe_outputs ABOUT grading/gradebook grading/reports/export.* made_up_class NEEDS python3
               COMMAND python3 -B ${here}/safe_outputs_test.py ${tool} $<TARGET_FILE:made_up_class>)
 raftlab_check(classroom50 ABOUT grading/classroom50 ${run_reports} NEEDS python3 COMMAND ${here}/classroom50_test.py)
-raftlab_check(own_files ABOUT grading/term COMMAND ${here}/own_files_test.sh ${tool})
+raftlab_check(own_files ABOUT grading/gradebook COMMAND ${here}/own_files_test.sh ${tool})
 raftlab_program(intake_list intake_list.cc grading)
 raftlab_check(same_files ABOUT selftest/grading/intake_list.cc COMMAND ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR}
               python3 -B ${here}/same_files_test.py $<TARGET_FILE:intake_list>)
@@ -72,9 +72,9 @@ raftlab_check(same_points LONG COMMAND ${here}/same_points_test.sh ${tool})
 raftlab_check(opaque_raft NEEDS python3 COMMAND ${here}/opaque_test.py)
 raftlab_check(reference_copies ABOUT raftlab_staff handout/stage_code.py tools/practice/repair.py NEEDS bwrap
               COMMAND env PYTHONPATH=${PROJECT_SOURCE_DIR} python3 -B ${here}/reference_copies_test.py ${tool})
-raftlab_check(term LONG COMMAND ${here}/term_test.sh ${tool})
-raftlab_check(small_term LONG COMMAND ${here}/whole_term_test.sh ${tool} 20)
-raftlab_check(whole_term SOAK COMMAND ${here}/whole_term_test.sh ${tool})
+raftlab_check(semester LONG COMMAND ${here}/semester_test.sh ${tool})
+raftlab_check(small_semester LONG COMMAND ${here}/whole_semester_test.sh ${tool} 20)
+raftlab_check(whole_semester SOAK COMMAND ${here}/whole_semester_test.sh ${tool})
 raftlab_check(whole_class SOAK COMMAND ${class_test} --seeds 2 --interrupt)
 raftlab_check(attacks ABOUT selftest/attacks COMMAND ${here}/attacks_test.sh ${tool} forged_pass zip_slip)
 raftlab_check(all_attacks LONG RANK 5 COMMAND ${here}/attacks_test.sh ${tool})

@@ -9,12 +9,12 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/str_cat.h"
+#include "grading/gradebook/stored_reports.h"
 #include "grading/migrations/any_format.h"
 #include "grading/reports/class_junit.h"
 #include "grading/reports/grade_json.h"
 #include "grading/reports/html_reports.h"
 #include "grading/reports/student_view.h"
-#include "grading/term/stored_reports.h"
 #include "selftest/grading/some_class.h"
 #include "selftest/runner/folder_fixture.h"
 

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Generates semesters of uploads and marks for term_invariants_test.cc.
+// Generates semesters of uploads and marks for gradebook_invariants_test.cc.
 
 #ifndef RAFTLAB_SELFTEST_GRADING_INVARIANTS_FIXTURE_H_
 #define RAFTLAB_SELFTEST_GRADING_INVARIANTS_FIXTURE_H_
@@ -12,7 +12,7 @@
 #include "absl/strings/str_join.h"
 #include "grading/reports/gradebook.h"
 #include "grading/reports/marks_view.h"
-#include "selftest/grading/term_fixture.h"
+#include "selftest/grading/gradebook_fixture.h"
 
 namespace grading::invariants {
 
@@ -49,7 +49,7 @@ inline Values ValuesOf(const Grade& grade) {
   return values;
 }
 
-class InvariantsTest : public TermFixture {
+class InvariantsTest : public SemesterFixture {
  protected:
   int Draw(int count) { return static_cast<int>(random_() % count); }
   std::string Digest(int file) const { return absl::StrFormat("%012x", file ^ renaming_); }
@@ -170,10 +170,10 @@ class InvariantsTest : public TermFixture {
       }
       Submit(upload);
     }
-    const Term term = Count();
-    for (const Grade& grade : term.grades.grades) {
+    const Semester semester = Count();
+    for (const Grade& grade : semester.grades.grades) {
       std::vector<MarkedWork> listed = grade.marked;
-      for (const WorkVersion& it : term.rivals.at(grade.submission)) listed.push_back(it.work);
+      for (const WorkVersion& it : semester.rivals.at(grade.submission)) listed.push_back(it.work);
       for (const MarkedWork& work : listed) {
         sheet_.push_back(absl::StrCat(grade.student.email, ",", work.assignment, ",",
                                       VersionWord(work), ",design,", Draw(31), "\n"));

@@ -11,11 +11,11 @@ set(python ${CMAKE_COMMAND} -E env RAFTLAB_ROOT=${PROJECT_SOURCE_DIR} RAFTLAB_BU
     CXX=${CMAKE_CXX_COMPILER} PYTHONPATH=${PROJECT_SOURCE_DIR} python3 -B)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 set(needs python3 xz)
-set(of_grades grading/term grading/migrations grading/reports/grade_json.* grading/skeletons.*
+set(of_grades grading/gradebook grading/migrations grading/reports/grade_json.* grading/skeletons.*
     handout/course/link.py)
 set(of_courses handout/course)
-set(of_free_days grading/term handout/course/schedule.py handout/course/model.py)
-set(of_versions grading/term)
+set(of_free_days grading/gradebook handout/course/schedule.py handout/course/model.py)
+set(of_versions grading/gradebook)
 set(of_histories linearize_command)
 set(of_results ${run_reports})
 foreach(name grades courses free_days versions histories results)

@@ -40,7 +40,7 @@ class FirstBuildTest(unittest.TestCase):
         self.assertGreaterEqual(lines, RECORDED_LINES * (1 - TOLERANCE), "it has shrunk: record the new figure")
 
     def test_the_main_job_builds_no_part_of_another_command(self):
-        others = ("sim/variables/", "sim/isolation/", "linearizability/", "tests/play/", "grading/term/")
+        others = ("sim/variables/", "sim/isolation/", "linearizability/", "tests/play/", "grading/gradebook/")
         self.assertEqual(compiled_in(sources_of_main_job(), *others), [])
 
     def test_only_a_folder_with_a_service_waits_for_the_history_checker(self):

@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""All that the tools in Python know about the layout of a folder of grades. grading/term/store.h explains it."""
+"""All that the tools in Python know about the layout of a folder of grades. grading/gradebook/store.h explains it."""
 
 from __future__ import annotations
 

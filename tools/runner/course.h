@@ -59,7 +59,7 @@ struct Course {
   std::string name;
   std::string skeleton;             // "guided" or "bare"
   std::string folder;               // the instructor's; empty in every published tree
-  std::vector<CourseStage> stages;  // in the order of the term
+  std::vector<CourseStage> stages;  // in the order of the semester
   std::vector<ChangedPoints> points;
   std::vector<std::string> dropped;
   std::string counting;       // one of kWayNames; empty if the course does not say

@@ -182,7 +182,7 @@ struct AssignmentCell {
 };
 BOOST_DESCRIBE_STRUCT(AssignmentCell, (), (assignment, standing, points, parts))
 
-// The report of one student's grade (grading/term/report.h). A student's stages may come from different
+// The report of one student's grade (grading/gradebook/report.h). A student's stages may come from different
 // submissions. Then `source`, `owners`, `digest`, `compiler`, `raft`, `files` and `build` are of the
 // last stage.
 struct Grade {

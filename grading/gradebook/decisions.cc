@@ -1,0 +1,96 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "grading/gradebook/decisions.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "grading/reports/grade_view.h"
+#include "runner/system/sort.h"
+
+namespace grading {
+namespace {
+
+std::string KeyOfVersion(const StoredResult& version) {
+  return absl::StrCat(version.submission, " ", version.digest);
+}
+
+}  // namespace
+
+bool Basis::operator==(const Basis& other) const {
+  if (Number(points) != Number(other.points)) return false;
+  return failed == other.failed && open == other.open;
+}
+
+Basis BasisOf(const StageScore& score) {
+  Basis basis;
+  for (const TestScore& test : score.tests) {
+    basis.points += test.points;
+    if (!test.graded) {
+      basis.open.push_back(test.test);
+    } else if (test.points < test.weight) {
+      basis.failed.push_back(test.test);
+    }
+  }
+  for (const Deduction& deduction : score.deductions) basis.points -= deduction.points;
+  Sort(basis.failed);
+  Sort(basis.open);
+  return basis;
+}
+
+std::vector<Rule> Ledger::WithTheirFiles(std::vector<Rule> rules) const {
+  for (Rule& rule : rules) {
+    const std::set<std::string>& files = Stored(rule).files;
+    if (rule.files.empty()) rule.files = {files.begin(), files.end()};
+  }
+  return rules;
+}
+
+void Ledger::RecordFiles(const Rule& rule, const std::string& files_word) {
+  all_[rule.Key()].files.insert(files_word);
+}
+
+Basis Ledger::BasisFor(const Rule& rule, const StoredResult& version, const Basis& seen) {
+  const std::string key = KeyOfVersion(version);
+  const std::map<std::string, Basis>& bases = Stored(rule).bases;
+  if (const auto known = bases.find(key); known != bases.end()) return known->second;
+  all_[rule.Key()].bases.emplace(key, seen);
+  return seen;
+}
+
+bool Ledger::HasBasis(const Rule& rule, const StoredResult& version) const {
+  return Stored(rule).bases.contains(KeyOfVersion(version));
+}
+
+double Ledger::MaximumFor(const Rule& rule, double seen) {
+  return all_[rule.Key()].bases.emplace("part maximum", Basis{.points = seen}).first->second.points;
+}
+
+bool Ledger::Covers(const Rule& rule, const std::string& digest, const std::vector<Doubt>& doubts) {
+  const auto& reviews = Stored(rule).reviews;
+  std::vector<Doubt> reviewed = reviews.contains(digest) ? reviews.at(digest) : doubts;
+  // The members of a team share the row and the files, so each one adds to the same review.
+  std::vector<Doubt>& recorded = all_[rule.Key()].reviews[digest];
+  std::erase_if(recorded, [](const Doubt& it) { return it.facts == kUnknownFacts; });
+  bool covers_all = true;
+  for (const Doubt& doubt : doubts) {
+    if (std::ranges::count(reviewed, doubt) == 0) {
+      const auto unknown = std::ranges::find(reviewed, Doubt{doubt.kind, kUnknownFacts});
+      if (unknown == reviewed.end()) {
+        covers_all = false;
+        continue;
+      }
+      *unknown = doubt;
+    }
+    if (std::ranges::count(recorded, doubt) == 0) recorded.push_back(doubt);
+  }
+  return covers_all;
+}
+
+const Decision& Ledger::Stored(const Rule& rule) const {
+  static const auto* const none = new Decision();
+  const auto found = stored_.find(rule.Key());
+  return found == stored_.end() ? *none : found->second;
+}
+
+}  // namespace grading

@@ -1,0 +1,32 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Finds the student that each rule names.
+
+#ifndef RAFTLAB_GRADING_GRADEBOOK_RULE_OWNERS_H_
+#define RAFTLAB_GRADING_GRADEBOOK_RULE_OWNERS_H_
+
+#include <string>
+#include <vector>
+
+#include "grading/gradebook/names.h"
+#include "grading/gradebook/rules.h"
+#include "grading/students/people.h"
+
+namespace grading {
+
+// The senders of the submission in this stage. If nobody has handed in that stage under this name,
+// those of all stages.
+std::vector<size_t> TeamInStage(const People& people, const std::string& submission,
+                                const std::string& stage);
+
+// Returns the rules of each person, with those for everybody, in the order of their rows. The name
+// of a team's submission stands for all its members, and so does "all of NAME". A row that names
+// nobody, or several different students, gets a remark and Rule::unmatched. Each rule learns its scope and its reach, and
+// whether its name can be read in two ways.
+std::vector<std::vector<const Rule*>> RulesOfPeople(const People& people,
+                                                    const std::vector<NamedPerson>& named,
+                                                    std::vector<Rule>* rules, Remarks* remarks);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_GRADEBOOK_RULE_OWNERS_H_
