@@ -372,7 +372,7 @@ absl::StatusOr<std::vector<SubmissionPath>> FindAll(Prepared* prepared) {
 // A new row of a table is about the files and results that count now, and not about the next ones.
 absl::Status KeepDecisions(const Prepared& prepared) {
   const SemesterTables& tables = prepared.tables;
-  if (tables.marks.empty() && std::ranges::all_of(tables.rules, &Rule::is_about_lateness))
+  if (tables.marks.empty() && std::ranges::all_of(tables.rules, &PolicyRow::is_about_lateness))
     return absl::OkStatus();
   return WriteDecisions(prepared.options.out,
                         CountSemester(prepared.catalog, prepared.tables, prepared.store).decisions);

@@ -13,14 +13,14 @@
 namespace grading {
 namespace {
 
-using Kind = Rule::Kind;
+using Kind = PolicyRow::Kind;
 
 // More points than this suggest "80" in place of "set 80".
 constexpr double kImplausiblePoints = 125;
 
 // ---- Does a row still fit? ----
 
-Notice OtherFilesCount(const Rule& rule, const StoredResult* counted) {
+Notice OtherFilesCount(const PolicyRow& rule, const StoredResult* counted) {
   return {Finding::Severity::kWarning, kOldDecision, rule.Key(),
           absl::StrCat(rule.place, " was written for other files of ", rule.stage,
                        ". Remove the row, or write ", FilesWord(counted).substr(0, 12),
@@ -28,7 +28,7 @@ Notice OtherFilesCount(const Rule& rule, const StoredResult* counted) {
 }
 
 // The row keeps its effect, because it may be meant for the new work too, as after cheating.
-Notice WorkHasArrived(const Rule& rule, const CountedVersion& version) {
+Notice WorkHasArrived(const PolicyRow& rule, const CountedVersion& version) {
   Notice notice = OtherFilesCount(rule, &version.result);
   const std::string days = version.free_days > 0
                                ? absl::StrCat(" (free days used: ", Number(version.free_days), ")")
@@ -42,7 +42,7 @@ Notice WorkHasArrived(const Rule& rule, const CountedVersion& version) {
 }
 
 // Returns false if the row was written for other files than those that count.
-bool CheckFiles(const Rule& rule, StageGrade* stage, Ledger* ledger) {
+bool CheckFiles(const PolicyRow& rule, StageGrade* stage, Ledger* ledger) {
   if (!rule.is_decision()) return true;
   const StoredResult* counted = stage->result();
   if (rule.files.empty()) {
@@ -53,7 +53,7 @@ bool CheckFiles(const Rule& rule, StageGrade* stage, Ledger* ledger) {
   }
   if (counted == nullptr || rule.IsAbout(counted)) return true;
   if (rule.admits_files) return false;  // they compete, but another version is better
-  const bool was_missing = rule.kind == Rule::Kind::kSet && rule.IsAbout(nullptr);
+  const bool was_missing = rule.kind == PolicyRow::Kind::kSet && rule.IsAbout(nullptr);
   stage->notices.push_back(was_missing ? WorkHasArrived(rule, *stage->version)
                                        : OtherFilesCount(rule, counted));
   return false;
@@ -70,7 +70,7 @@ Basis SeenBasis(const StoredResult& version, const Grade* last_report) {
   return BasisOf(shows_version ? *score : version.score);
 }
 
-Notice OtherResultsCount(const Rule& rule, const Basis& then, const Basis& now) {
+Notice OtherResultsCount(const PolicyRow& rule, const Basis& then, const Basis& now) {
   const std::string change =
       Number(then.points) == Number(now.points)
           ? absl::StrCat(" was written when other tests of ", rule.stage, " lost points. ")
@@ -88,7 +88,8 @@ Notice OtherResultsCount(const Rule& rule, const Basis& then, const Basis& now) 
 
 // Returns false if the tests gave something else when the row was written. Points by hand often make
 // up for a wrong test, and would be given twice after its repair.
-bool CheckBasis(const Rule& rule, const StudentFacts& facts, StageGrade* stage, Ledger* ledger) {
+bool CheckBasis(const PolicyRow& rule, const StudentFacts& facts, StageGrade* stage,
+                Ledger* ledger) {
   // A penalty in percent makes up for nothing, and follows the new points by itself.
   if (rule.kind == Kind::kAddPercent && rule.number < 0) return true;
   std::vector<const StoredResult*> versions;
@@ -119,7 +120,7 @@ void QuestionHighPoints(StageGrade* stage) {
 }
 
 // A time may let another version count. That needs no review if the row's writer knew that version.
-bool WasKnownToWriter(const Rule& rule, const Choice& choice, const StudentFacts& facts,
+bool WasKnownToWriter(const PolicyRow& rule, const Choice& choice, const StudentFacts& facts,
                       const Ledger& ledger) {
   const auto dated = std::ranges::find_if(facts.results, [&](const StoredResult& it) {
     return it.stage() == rule.stage && rule.IsAbout(&it);
@@ -132,7 +133,7 @@ bool WasKnownToWriter(const Rule& rule, const Choice& choice, const StudentFacts
   return choice.result->graded <= dated->graded;
 }
 
-void CheckWrittenTime(const Rule& rule, const Choice& choice, const StudentFacts& facts,
+void CheckWrittenTime(const PolicyRow& rule, const Choice& choice, const StudentFacts& facts,
                       const LatePolicyOfStudent& terms, StageGrade* stage, ClassCount* count) {
   if (!terms.deadlines.contains(rule.stage)) {
     count->remarks.insert(rule.RemarkOnIt(
@@ -160,7 +161,7 @@ void CheckWrittenTime(const Rule& rule, const Choice& choice, const StudentFacts
 
 void CheckWrittenTimes(const std::vector<Choice>& choices, const StudentFacts& facts,
                        const LatePolicyOfStudent& terms, StudentGrade* grade, ClassCount* count) {
-  for (const Rule* rule : terms.handed_in) {
+  for (const PolicyRow* rule : terms.handed_in) {
     const auto choice = std::ranges::find(choices, rule->stage,
                                           [](const Choice& it) { return it.result->stage(); });
     if (choice == choices.end()) {
@@ -173,7 +174,7 @@ void CheckWrittenTimes(const std::vector<Choice>& choices, const StudentFacts& f
 }
 
 void CheckAdjustments(const StudentFacts& facts, StudentGrade* grade, ClassCount* count) {
-  for (const Rule* rule : facts.rules) {
+  for (const PolicyRow* rule : facts.rules) {
     if (!rule->is_adjustment()) continue;
     StageGrade* const stage = grade->Find(rule->stage);
     const std::optional<std::string> why =
@@ -198,7 +199,7 @@ void Settle(StudentGrade* grade, Ledger* ledger) {
       if (RequiresReview({it.severity, it.kind})) doubts.push_back({it.kind, it.facts});
     }
     const bool has_unclear_row = std::ranges::count(doubts, kUnclearRow, &Doubt::kind) > 0;
-    for (const Rule* review : stage.reviews) {
+    for (const PolicyRow* review : stage.reviews) {
       const bool covers = !stage.version || ledger->Covers(*review, stage.result()->digest, doubts);
       // A "set" may itself be the unclear row, so only an "ok" can accept such a row.
       stage.is_settled |= covers && (!has_unclear_row || review->kind == Kind::kAccept);

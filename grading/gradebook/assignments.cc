@@ -26,12 +26,12 @@ std::vector<Stage> PlannedStages(const Catalog& catalog, const std::set<std::str
 
 // The assignment of the stage, without its dates and its weight.
 Assignment AssignmentWith(const std::string& stage, const Course& course,
-                          const std::vector<Rule>& rules) {
+                          const std::vector<PolicyRow>& rules) {
   for (const Assignment& stated : course.grading.assignments) {
     if (std::ranges::count(stated.stages, stage) == 0) continue;
     return {.name = stated.name, .stages = stated.stages, .is_of_course = true};
   }
-  for (const Rule& rule : rules) {
+  for (const PolicyRow& rule : rules) {
     if (rule.stage != stage || !rule.joins_stages()) continue;
     return {.name = absl::StrJoin(rule.stages_of_row, "+"), .stages = rule.stages_of_row};
   }
@@ -39,13 +39,13 @@ Assignment AssignmentWith(const std::string& stage, const Course& course,
 }
 
 // The dates of course.toml are the first rules, so a row of the table replaces them.
-void AddDates(const std::vector<Rule>& rules, Assignment* assignment) {
-  for (const Rule& rule : rules) {
+void AddDates(const std::vector<PolicyRow>& rules, Assignment* assignment) {
+  for (const PolicyRow& rule : rules) {
     if (!rule.who.empty() || std::ranges::count(assignment->stages, rule.stage) == 0) continue;
-    if (rule.kind == Rule::Kind::kLastDay) assignment->last_day = rule.time;
-    if (rule.kind == Rule::Kind::kDeadline) assignment->due = rule.time;
-    const bool sets_zone = rule.kind == Rule::Kind::kDeadline ||
-                           (rule.kind == Rule::Kind::kLastDay && assignment->due == 0);
+    if (rule.kind == PolicyRow::Kind::kLastDay) assignment->last_day = rule.time;
+    if (rule.kind == PolicyRow::Kind::kDeadline) assignment->due = rule.time;
+    const bool sets_zone = rule.kind == PolicyRow::Kind::kDeadline ||
+                           (rule.kind == PolicyRow::Kind::kLastDay && assignment->due == 0);
     if (sets_zone) assignment->time_zone = rule.zone.name();
   }
 }
@@ -57,7 +57,8 @@ struct Unplaced {
   UnixTime time = 0;                          // by which it is sorted; 0 without a date
 };
 
-std::vector<Unplaced> PlannedAssignments(const Catalog& catalog, const std::vector<Rule>& rules,
+std::vector<Unplaced> PlannedAssignments(const Catalog& catalog,
+                                         const std::vector<PolicyRow>& rules,
                                          const std::set<std::string>& graded) {
   const std::vector<Stage> stages = PlannedStages(catalog, graded);
   std::vector<Unplaced> all;
@@ -111,7 +112,7 @@ Assignment TakeNext(std::vector<Unplaced>* all) {
 
 }  // namespace
 
-Assignments::Assignments(const Catalog& catalog, const std::vector<Rule>& rules,
+Assignments::Assignments(const Catalog& catalog, const std::vector<PolicyRow>& rules,
                          const std::set<std::string>& graded) {
   std::vector<Unplaced> unplaced = PlannedAssignments(catalog, rules, graded);
   FillMissingTimes(&unplaced);

@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "grading/gradebook/rules.h"
+#include "grading/gradebook/policy_rows.h"
 #include "grading/gradebook/stored_result.h"
 #include "runner/catalog.h"
 #include "runner/results/assignment.h"
@@ -26,7 +26,7 @@ class Assignments {
  public:
   // The course states assignments, and so does a deadline of the class that names several stages.
   // Each other stage of the catalog and of `graded` is an assignment alone.
-  Assignments(const Catalog& catalog, const std::vector<Rule>& rules,
+  Assignments(const Catalog& catalog, const std::vector<PolicyRow>& rules,
               const std::set<std::string>& graded);
 
   // In their order, with the dates of the class.

@@ -183,7 +183,7 @@ bool PrecedesLateDocument(const Attempt& punctual, const std::vector<Attempt>& a
 void UseWrittenTimes(const LatePolicyOfStudent& terms, std::vector<Attempt>* attempts) {
   for (const bool is_new : {false, true}) {
     const StoredResult* meant = MeantByNewRow(*attempts);
-    for (const Rule* rule : terms.handed_in) {
+    for (const PolicyRow* rule : terms.handed_in) {
       if (rule->stage != meant->stage() || rule->files.empty() != is_new) continue;
       for (Attempt& it : *attempts) {
         const bool is_meant =

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "grading/gradebook/late_policy.h"
-#include "grading/gradebook/rules.h"
+#include "grading/gradebook/policy_rows.h"
 #include "grading/gradebook/stored_result.h"
 
 namespace grading {
@@ -19,11 +19,11 @@ struct Attempt {
   const StoredResult* result = nullptr;  // for a commit that is not graded, that of the last commit
   Receipt receipt;
   bool is_graded = true;
-  std::optional<UnixTime> time;   // of the receipt, or as written
-  const Rule* written = nullptr;  // the row that has `time`
-  size_t place = 0;               // of the receipt's assignment, in the order of the semester
-  bool is_for_later = false;      // it was made for a later assignment than the first attempt
-  Commit dates = {};              // from the newest history, if this is a commit
+  std::optional<UnixTime> time;        // of the receipt, or as written
+  const PolicyRow* written = nullptr;  // the row that has `time`
+  size_t place = 0;                    // of the receipt's assignment, in the order of the semester
+  bool is_for_later = false;           // it was made for a later assignment than the first attempt
+  Commit dates = {};                   // from the newest history, if this is a commit
 
   bool is_commit() const { return !receipt.ref.empty(); }
 };

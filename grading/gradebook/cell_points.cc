@@ -17,13 +17,13 @@ namespace grading {
 namespace {
 
 // `earned` are the points of the tests, and `so_far` includes the earlier changes.
-double ChangeBy(const Rule& rule, double earned, double so_far) {
-  if (rule.kind == Rule::Kind::kSet) return rule.number - so_far;
-  return rule.kind == Rule::Kind::kAddPercent ? rule.number * (earned / 100) : rule.number;
+double ChangeBy(const PolicyRow& rule, double earned, double so_far) {
+  if (rule.kind == PolicyRow::Kind::kSet) return rule.number - so_far;
+  return rule.kind == PolicyRow::Kind::kAddPercent ? rule.number * (earned / 100) : rule.number;
 }
 
 // REQUIRES: `score->points` are still those of the tests.
-void AddChange(const Rule& rule, const std::string& why, StageScore* score) {
+void AddChange(const PolicyRow& rule, const std::string& why, StageScore* score) {
   double so_far = score->points;
   for (const Change& change : score->changes) so_far += change.points;
   score->changes.push_back({why, ChangeBy(rule, score->points, so_far)});
@@ -50,7 +50,7 @@ Summand SummandOfCell(const CellFacts& facts, const PossibleCell& cell) {
   return SummandOf({.parts = std::move(parts)}, &cell.work);
 }
 
-bool AppliesToCell(const Rule& rule, const CellFacts& facts, const PossibleCell& cell) {
+bool AppliesToCell(const PolicyRow& rule, const CellFacts& facts, const PossibleCell& cell) {
   if (!rule.changes_points() || std::ranges::count(facts.assignment->stages, rule.stage) == 0)
     return false;
   const auto choice = std::ranges::find(cell.choices, rule.stage,
@@ -65,7 +65,7 @@ bool AppliesToCell(const Rule& rule, const CellFacts& facts, const PossibleCell&
 
 // A row of adjustments.csv for one stage, or for the total of several.
 struct AdjustmentRow {
-  const Rule* rule = nullptr;
+  const PolicyRow* rule = nullptr;
   std::vector<std::string> stages;
   bool has_effect = true;
 
@@ -77,13 +77,13 @@ struct AdjustmentRow {
 // In the order in which they apply: those for totals come last.
 std::vector<AdjustmentRow> RowsOfCell(const CellFacts& facts, PossibleCell* cell) {
   std::vector<AdjustmentRow> rows;
-  for (const Rule* rule : facts.student->rules) {
+  for (const PolicyRow* rule : facts.student->rules) {
     if (rule->is_total || !AppliesToCell(*rule, facts, *cell)) continue;
     rows.push_back({rule, {rule->stage}});
     cell->scores.try_emplace(rule->stage);  // later rows find points in this stage
   }
   // A row has one rule for each of its stages.
-  for (const Rule* rule : facts.student->rules) {
+  for (const PolicyRow* rule : facts.student->rules) {
     if (!rule->is_total || !AppliesToCell(*rule, facts, *cell)) continue;
     const auto is_same_row = [&](const AdjustmentRow& it) { return it.rule->place == rule->place; };
     auto row = std::ranges::find_if(rows, is_same_row);
@@ -97,12 +97,12 @@ std::vector<AdjustmentRow> RowsOfCell(const CellFacts& facts, PossibleCell* cell
 // The row is spread over the stages and the marks, so that platforms which know only stages get the same total. A bonus goes to the
 // stages. A deduction takes the same fraction of every score, so that none falls below 0.
 void AdjustTotal(const AdjustmentRow& row, const CellFacts& facts, PossibleCell* cell) {
-  const Rule& rule = *row.rule;
+  const PolicyRow& rule = *row.rule;
   const std::string share =
-      rule.kind == Rule::Kind::kSet
+      rule.kind == PolicyRow::Kind::kSet
           ? ""
           : absl::StrCat("its share of ", SignedNumber(rule.number),
-                         rule.kind == Rule::Kind::kAdd ? "" : "%", " on the ");
+                         rule.kind == PolicyRow::Kind::kAdd ? "" : "%", " on the ");
   const std::string why =
       absl::StrCat(row.Why(), " (", share, "total of ", facts.assignment->name, ")");
   const auto change_stages = [&](double factor, double addend) {
@@ -112,10 +112,11 @@ void AdjustTotal(const AdjustmentRow& row, const CellFacts& facts, PossibleCell*
       score.changes.push_back({why, points - std::exchange(score.points, points)});
     }
   };
-  if (rule.kind == Rule::Kind::kSet || cell->choices.empty()) cell->work.marks.clear();
-  if (rule.kind == Rule::Kind::kSet) return change_stages(0, rule.number);
+  if (rule.kind == PolicyRow::Kind::kSet || cell->choices.empty()) cell->work.marks.clear();
+  if (rule.kind == PolicyRow::Kind::kSet) return change_stages(0, rule.number);
   const double total = SummandOfCell(facts, *cell).points;
-  const double change = rule.kind == Rule::Kind::kAdd ? rule.number : total * rule.number / 100;
+  const double change =
+      rule.kind == PolicyRow::Kind::kAdd ? rule.number : total * rule.number / 100;
   if (change >= 0) return change_stages(1, 100 * change / PointsOfTests(cell->work));
   const double lost = total > -change ? -change / total : 1;
   change_stages(1 - lost, 0);
@@ -142,13 +143,13 @@ void ApplyRows(const std::vector<AdjustmentRow>& rows, const CellFacts& facts, P
 
 // The score that `subject` is about, as it is printed, after those of `rows` that have an effect.
 // It runs once for each row, so it adds up the rows of a stage without their texts.
-std::string ScoreAfter(const std::vector<AdjustmentRow>& rows, const Rule& subject,
+std::string ScoreAfter(const std::vector<AdjustmentRow>& rows, const PolicyRow& subject,
                        const CellFacts& facts, PossibleCell cell) {
   for (auto& [stage, score] : cell.scores) {
     double points = score.points;
     for (const Change& change : score.changes) points += change.points;
     for (const AdjustmentRow& row : rows) {
-      const Rule& rule = *row.rule;
+      const PolicyRow& rule = *row.rule;
       if (row.has_effect && !rule.is_total && rule.stage == stage)
         points += ChangeBy(rule, score.points, points);
     }
@@ -186,7 +187,7 @@ void ApplyAdjustments(const CellFacts& facts, PossibleCell* cell) {
 
 }  // namespace
 
-std::optional<std::string> WhyAdjustmentIsUnused(const Rule& rule, const StoredResult* result,
+std::optional<std::string> WhyAdjustmentIsUnused(const PolicyRow& rule, const StoredResult* result,
                                                  bool has_points, bool is_graded) {
   const bool is_fault = result != nullptr && result->is_fault();
   if (rule.who.empty()) {  // only for those who have handed in the stage
@@ -194,15 +195,15 @@ std::optional<std::string> WhyAdjustmentIsUnused(const Rule& rule, const StoredR
     return result == nullptr || is_fault ? std::optional("") : std::nullopt;
   }
   if (is_fault) return "the framework could not grade that stage";
-  if (has_points || rule.kind == Rule::Kind::kSet) return std::nullopt;
+  if (has_points || rule.kind == PolicyRow::Kind::kSet) return std::nullopt;
   if (!is_graded) return rule.stage + " is not graded yet";
-  if (rule.kind == Rule::Kind::kAdd) return std::nullopt;
+  if (rule.kind == PolicyRow::Kind::kAdd) return std::nullopt;
   return absl::StrCat(rule.who, " has handed in nothing for ", rule.stage);
 }
 
-double AdjustedPoints(const Choice& choice, const std::vector<const Rule*>& rules) {
+double AdjustedPoints(const Choice& choice, const std::vector<const PolicyRow*>& rules) {
   StageScore score = ScoreOfChoice(choice);
-  for (const Rule* rule : rules) {
+  for (const PolicyRow* rule : rules) {
     if (rule->changes_points() && !rule->is_total && rule->stage == choice.result->stage())
       AddChange(*rule, rule->comment, &score);
   }

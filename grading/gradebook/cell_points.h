@@ -18,11 +18,11 @@ void Evaluate(const CellFacts& facts, const Assignments& assignments, PossibleCe
               std::optional<double> unknown_share = std::nullopt);
 
 // The stage's points before any adjustment of its whole assignment.
-double AdjustedPoints(const Choice& choice, const std::vector<const Rule*>& rules);
+double AdjustedPoints(const Choice& choice, const std::vector<const PolicyRow*>& rules);
 
 // Completes "is not used, because". Empty if a row for everybody merely skips this student, and nothing if the row applies.
 // `result` is the one that counts, or null.
-std::optional<std::string> WhyAdjustmentIsUnused(const Rule& rule, const StoredResult* result,
+std::optional<std::string> WhyAdjustmentIsUnused(const PolicyRow& rule, const StoredResult* result,
                                                  bool has_points, bool is_graded);
 
 }  // namespace grading

@@ -37,10 +37,10 @@ struct Choice {
   double late_days = 0;
   double late_percent = 0;
   std::optional<Change> penalty;
-  std::vector<Notice> notices;                 // about the choice
-  std::map<const Rule*, std::string> written;  // the files that each row "handed in" has found
-  std::vector<NeededCommit> commits;           // the graded ones that compete, or else this one
-  bool is_graded = true;    // false for a commit that is rated as if it earned all points
+  std::vector<Notice> notices;                      // about the choice
+  std::map<const PolicyRow*, std::string> written;  // the files that each row "handed in" has found
+  std::vector<NeededCommit> commits;  // the graded ones that compete, or else this one
+  bool is_graded = true;              // false for a commit that is rated as if it earned all points
   bool is_ignored = false;  // it earns nothing, and the marks do not pay for its late days
   // It repeats the code of a better choice, with a new and late document.
   bool is_for_document = false;

@@ -149,18 +149,18 @@ void StorePoints(const PossibleCell& cell, const Catalog& catalog, StudentGrade*
 
 // Takes the excused stages out of the facts, so that they earn nothing and use no free days.
 std::vector<Excuse> TakeExcuses(StudentFacts* facts, ClassCount* count) {
-  std::map<std::string, const Rule*> rows;  // by stage
-  for (const Rule* rule : facts->rules) {
-    if (rule->kind == Rule::Kind::kExcuse) rows[rule->stage] = rule;
+  std::map<std::string, const PolicyRow*> rows;  // by stage
+  for (const PolicyRow* rule : facts->rules) {
+    if (rule->kind == PolicyRow::Kind::kExcuse) rows[rule->stage] = rule;
   }
   std::erase_if(facts->results, [&](const StoredResult& it) { return rows.contains(it.stage()); });
-  std::erase_if(facts->rules, [&](const Rule* rule) {
+  std::erase_if(facts->rules, [&](const PolicyRow* rule) {
     if (rule->is_about_lateness() || !rows.contains(rule->stage)) return false;
     const auto is_excused = [&](const std::string& stage) { return rows.contains(stage); };
     const bool has_other_stages =
         rule->is_total && !std::ranges::all_of(rule->stages_of_row, is_excused);
     if (rule->is_decision() && !has_other_stages) {
-      const Rule& excuse = *rows.at(rule->stage);
+      const PolicyRow& excuse = *rows.at(rule->stage);
       count->remarks.insert(rule->NotUsed(
           absl::StrCat(excuse.place, " excuses ", excuse.who, " from ", rule->stage)));
     }
@@ -176,7 +176,7 @@ std::vector<Excuse> TakeExcuses(StudentFacts* facts, ClassCount* count) {
 }
 
 // The staff have decided that these files are the student's own.
-void AdmitFiles(const Rule& rule, std::vector<StoredResult>* results) {
+void AdmitFiles(const PolicyRow& rule, std::vector<StoredResult>* results) {
   for (StoredResult& result : *results) {
     if (result.stage() != rule.stage || !rule.IsAbout(&result)) continue;
     for (Receipt& receipt : result.receipts) receipt.has_our_solution = false;
@@ -188,7 +188,7 @@ std::vector<RivalRows> RivalTimes(const LatePolicyOfStudent& terms,
                                   const std::vector<Choice>& choices) {
   std::vector<RivalRows> rivals;
   for (const Choice& choice : choices) {
-    for (const Rule* lost : terms.handed_in) {
+    for (const PolicyRow* lost : terms.handed_in) {
       if (lost->stage != choice.result->stage() || choice.written.contains(lost)) continue;
       for (const auto& [used, files] : choice.written) {
         const bool has_same_files = lost->files.empty() || files.starts_with(lost->files.front());
@@ -208,8 +208,8 @@ const PossibleCell& CellOf(const std::vector<PossibleCell>& cells, const std::st
 void QuestionRivalDates(const RivalRows& rivals, const StudentFacts& facts,
                         const std::vector<PossibleCell>& cells, StudentGrade* grade,
                         ClassCount* count) {
-  std::vector<const Rule*> rules = facts.rules;
-  std::erase_if(rules, [&](const Rule* it) { return it->place == rivals.later->place; });
+  std::vector<const PolicyRow*> rules = facts.rules;
+  std::erase_if(rules, [&](const PolicyRow* it) { return it->place == rivals.later->place; });
   std::set<Remark> made_already;
   const LatePolicyOfStudent terms = TermsOf(rules, count->assignments, &made_already);
   const auto assignments = ByAssignment(facts, grade->excuses, *count, terms);
@@ -244,12 +244,12 @@ std::map<std::string, UnixTime> EndsOf(const LatePolicyOfStudent& terms) {
 }  // namespace
 
 StudentGrade CountStudent(StudentFacts facts, ClassCount* count) {
-  const std::vector<const Rule*> all_rules = facts.rules;
+  const std::vector<const PolicyRow*> all_rules = facts.rules;
   for (StoredResult& result : facts.results) DropUndatedReceipts(&result);
   const std::vector<PlatformUpload> submitted = UploadsIn(facts.results, count->assignments);
   StudentGrade grade = {.excuses = TakeExcuses(&facts, count)};
   for (StoredResult& result : facts.results) CountTests(&result, count);
-  for (const Rule* rule : facts.rules) {
+  for (const PolicyRow* rule : facts.rules) {
     if (rule->admits_files) AdmitFiles(*rule, &facts.results);
   }
 

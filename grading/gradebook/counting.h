@@ -18,7 +18,7 @@
 #include "grading/gradebook/choice.h"
 #include "grading/gradebook/decisions.h"
 #include "grading/gradebook/mark_sheets.h"
-#include "grading/gradebook/rules.h"
+#include "grading/gradebook/policy_rows.h"
 #include "grading/gradebook/student_grade.h"
 #include "runner/catalog.h"
 #include "runner/results/grade.h"
@@ -35,13 +35,14 @@ struct ClassCount {
   Ledger ledger;
   std::set<Remark> remarks;  // about rules without effect
   std::set<NeededCommit> commits;
-  std::vector<Rule> unmatched_rows;  // see unmatched_rows.h
+  std::vector<PolicyRow> unmatched_rows;  // see unmatched_rows.h
 };
 
 // The inputs of one student's grade.
 struct StudentFacts {
   std::vector<StoredResult> results;
-  std::vector<const Rule*> rules;  // for everybody and for the student, in the order of their rows
+  std::vector<const PolicyRow*>
+      rules;  // for everybody and for the student, in the order of their rows
   std::vector<MarkRow> marks;
   const Grade* last_report = nullptr;  // what a person has seen who wrote a new row; may be null
 };

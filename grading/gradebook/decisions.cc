@@ -38,19 +38,19 @@ Basis BasisOf(const StageScore& score) {
   return basis;
 }
 
-std::vector<Rule> Ledger::WithTheirFiles(std::vector<Rule> rules) const {
-  for (Rule& rule : rules) {
+std::vector<PolicyRow> Ledger::WithTheirFiles(std::vector<PolicyRow> rules) const {
+  for (PolicyRow& rule : rules) {
     const std::set<std::string>& files = Stored(rule).files;
     if (rule.files.empty()) rule.files = {files.begin(), files.end()};
   }
   return rules;
 }
 
-void Ledger::RecordFiles(const Rule& rule, const std::string& files_word) {
+void Ledger::RecordFiles(const PolicyRow& rule, const std::string& files_word) {
   all_[rule.Key()].files.insert(files_word);
 }
 
-Basis Ledger::BasisFor(const Rule& rule, const StoredResult& version, const Basis& seen) {
+Basis Ledger::BasisFor(const PolicyRow& rule, const StoredResult& version, const Basis& seen) {
   const std::string key = KeyOfVersion(version);
   const std::map<std::string, Basis>& bases = Stored(rule).bases;
   if (const auto known = bases.find(key); known != bases.end()) return known->second;
@@ -58,15 +58,16 @@ Basis Ledger::BasisFor(const Rule& rule, const StoredResult& version, const Basi
   return seen;
 }
 
-bool Ledger::HasBasis(const Rule& rule, const StoredResult& version) const {
+bool Ledger::HasBasis(const PolicyRow& rule, const StoredResult& version) const {
   return Stored(rule).bases.contains(KeyOfVersion(version));
 }
 
-double Ledger::MaximumFor(const Rule& rule, double seen) {
+double Ledger::MaximumFor(const PolicyRow& rule, double seen) {
   return all_[rule.Key()].bases.emplace("part maximum", Basis{.points = seen}).first->second.points;
 }
 
-bool Ledger::Covers(const Rule& rule, const std::string& digest, const std::vector<Doubt>& doubts) {
+bool Ledger::Covers(const PolicyRow& rule, const std::string& digest,
+                    const std::vector<Doubt>& doubts) {
   const auto& reviews = Stored(rule).reviews;
   std::vector<Doubt> reviewed = reviews.contains(digest) ? reviews.at(digest) : doubts;
   // The members of a team share the row and the files, so each one adds to the same review.
@@ -87,7 +88,7 @@ bool Ledger::Covers(const Rule& rule, const std::string& digest, const std::vect
   return covers_all;
 }
 
-const Decision& Ledger::Stored(const Rule& rule) const {
+const Decision& Ledger::Stored(const PolicyRow& rule) const {
   static const auto* const none = new Decision();
   const auto found = stored_.find(rule.Key());
   return found == stored_.end() ? *none : found->second;

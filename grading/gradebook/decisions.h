@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "grading/gradebook/rules.h"
+#include "grading/gradebook/policy_rows.h"
 #include "grading/gradebook/stored_result.h"
 
 namespace grading {
@@ -40,11 +40,11 @@ struct Doubt {
 inline constexpr char kUnknownFacts[] = "?";
 
 struct Decision {
-  std::set<std::string> files;                        // as in Rule::files
+  std::set<std::string> files;                        // as in PolicyRow::files
   std::map<std::string, Basis> bases;                 // by "SUBMISSION DIGEST", or "part maximum"
   std::map<std::string, std::vector<Doubt>> reviews;  // of an "ok" or a "set", by the files' digest
 };
-using Decisions = std::map<std::string, Decision>;  // by Rule::Key()
+using Decisions = std::map<std::string, Decision>;  // by PolicyRow::Key()
 
 // Looks up the facts of the stored decisions, and records those of new rows. An answer depends only
 // on the stored facts, so the order of the students makes no difference.
@@ -54,28 +54,28 @@ class Ledger {
   explicit Ledger(const Decisions& stored) : stored_(stored), all_(stored) {}
 
   // The rules, each with the files that it was first used for.
-  std::vector<Rule> WithTheirFiles(std::vector<Rule> rules) const;
-  void RecordFiles(const Rule& rule, const std::string& files_word);
+  std::vector<PolicyRow> WithTheirFiles(std::vector<PolicyRow> rules) const;
+  void RecordFiles(const PolicyRow& rule, const std::string& files_word);
 
   // Records that the row applies to somebody, or returns whether it once did.
-  void RecordMatch(const Rule& rule) { all_.try_emplace(rule.Key()); }
-  bool HasMatched(const Rule& rule) const { return stored_.contains(rule.Key()); }
+  void RecordMatch(const PolicyRow& rule) { all_.try_emplace(rule.Key()); }
+  bool HasMatched(const PolicyRow& rule) const { return stored_.contains(rule.Key()); }
 
   // The basis on which the row was written for this version. A new row gets `seen`.
-  Basis BasisFor(const Rule& rule, const StoredResult& version, const Basis& seen);
-  bool HasBasis(const Rule& rule, const StoredResult& version) const;
+  Basis BasisFor(const PolicyRow& rule, const StoredResult& version, const Basis& seen);
+  bool HasBasis(const PolicyRow& rule, const StoredResult& version) const;
 
   // The points that a mark's part had when the row was written. A new row gets `seen`.
-  double MaximumFor(const Rule& rule, double seen);
+  double MaximumFor(const PolicyRow& rule, double seen);
 
   // Has the row reviewed all of these doubts? A new row reviews those that are there now.
-  bool Covers(const Rule& rule, const std::string& digest, const std::vector<Doubt>& doubts);
+  bool Covers(const PolicyRow& rule, const std::string& digest, const std::vector<Doubt>& doubts);
 
   // The stored decisions, and the new ones.
   const Decisions& all() const { return all_; }
 
  private:
-  const Decision& Stored(const Rule& rule) const;
+  const Decision& Stored(const PolicyRow& rule) const;
 
   const Decisions& stored_;
   Decisions all_;

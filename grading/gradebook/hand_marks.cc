@@ -12,7 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
-#include "grading/gradebook/rule_owners.h"
+#include "grading/gradebook/row_owners.h"
 #include "grading/gradebook/unmatched_rows.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/marks_view.h"
@@ -124,7 +124,7 @@ class WorkMarker {
   void Apply(MarkRows rows) {
     for (const MarkRow* row : rows) {
       if (row->rule.files.empty()) count_.ledger.RecordFiles(row->rule, work_.files);
-      for (const Rule::Unclear& doubt : row->rule.unclear) {
+      for (const PolicyRow::Unclear& doubt : row->rule.unclear) {
         count_.remarks.insert(PrintedOnce(row->rule.RemarkOnIt(doubt.remark)));
         AskForALook(kUnclearRow, row->rule.Key(), doubt.text);
       }
@@ -289,13 +289,13 @@ std::vector<std::vector<MarkRow>> MarksOfPeople(const std::vector<MarkRow>& rows
                                                 ClassCount* count) {
   std::vector<MarkRow> filled = rows;
   std::erase_if(filled, [](const MarkRow& it) { return it.is_blank(); });
-  std::vector<Rule> rules;
+  std::vector<PolicyRow> rules;
   rules.reserve(filled.size());
   for (const MarkRow& row : filled) rules.push_back(row.rule);
   rules = count->ledger.WithTheirFiles(std::move(rules));
   Remarks remarks;
-  const std::vector<std::vector<const Rule*>> of_people =
-      RulesOfPeople(people, named, &rules, &remarks);
+  const std::vector<std::vector<const PolicyRow*>> of_people =
+      PolicyRowsOfPeople(people, named, &rules, &remarks);
   count->remarks.insert(remarks.begin(), remarks.end());
   for (size_t i = 0; i < filled.size(); ++i) {
     if (!filled[i].is_mark()) rules[i].unmatched.reset();  // a comment decides no points
@@ -304,7 +304,7 @@ std::vector<std::vector<MarkRow>> MarksOfPeople(const std::vector<MarkRow>& rows
   NoteMatches(rules, count);
   std::vector<std::vector<MarkRow>> marks(of_people.size());
   for (size_t i = 0; i < marks.size(); ++i) {
-    for (const Rule* rule : of_people[i]) marks[i].push_back(filled[rule - rules.data()]);
+    for (const PolicyRow* rule : of_people[i]) marks[i].push_back(filled[rule - rules.data()]);
   }
   return marks;
 }

@@ -13,9 +13,10 @@ namespace grading {
 namespace {
 
 // The class's own terms, without any extension.
-LatePolicyOfStudent TermsOfClass(const std::vector<Rule>& rules, const Assignments& assignments) {
-  std::vector<const Rule*> for_everybody;
-  for (const Rule& rule : rules) {
+LatePolicyOfStudent TermsOfClass(const std::vector<PolicyRow>& rules,
+                                 const Assignments& assignments) {
+  std::vector<const PolicyRow*> for_everybody;
+  for (const PolicyRow& rule : rules) {
     if (rule.who.empty()) for_everybody.push_back(&rule);
   }
   std::set<Remark> ignored;  // the terms of each student make the same remarks
@@ -39,10 +40,11 @@ void QuestionEqualDeadlines(const LatePolicyOfStudent& terms, Remarks* remarks) 
 }
 
 // The table is the place for exceptions from course.toml, and a member's row is one from the team's.
-bool Contradicts(const Rule& later, const Rule& earlier) {
-  const auto value = [](const Rule& it) { return std::tie(it.time, it.number, it.order); };
+bool Contradicts(const PolicyRow& later, const PolicyRow& earlier) {
+  const auto value = [](const PolicyRow& it) { return std::tie(it.time, it.number, it.order); };
   if (value(later) == value(earlier)) return false;
-  const bool is_narrower = later.scope == Rule::Scope::kStudents && later.reach < earlier.reach;
+  const bool is_narrower =
+      later.scope == PolicyRow::Scope::kStudents && later.reach < earlier.reach;
   return !earlier.is_of_course && !is_narrower;
 }
 
@@ -53,18 +55,18 @@ std::optional<UnixTime> LatePolicyOfStudent::DeadlineOf(const std::string& stage
   return found == deadlines.end() ? std::nullopt : std::optional(found->second);
 }
 
-LatePolicyOfStudent TermsOf(const std::vector<const Rule*>& rules, const Assignments& assignments,
-                            std::set<Remark>* remarks) {
-  using Kind = Rule::Kind;
+LatePolicyOfStudent TermsOf(const std::vector<const PolicyRow*>& rules,
+                            const Assignments& assignments, std::set<Remark>* remarks) {
+  using Kind = PolicyRow::Kind;
   LatePolicyOfStudent terms = {.assignments = &assignments};
   // The student's own rules come last in this map.
-  std::map<std::tuple<Rule::Scope, Kind, std::string>, const Rule*> last;
-  for (const Rule* rule : rules) {
+  std::map<std::tuple<PolicyRow::Scope, Kind, std::string>, const PolicyRow*> last;
+  for (const PolicyRow* rule : rules) {
     if (rule->kind == Kind::kHandedIn) terms.handed_in.push_back(rule);
     if (!rule->is_about_lateness()) continue;
     // A date for one stage of an assignment holds for all its stages.
     for (const std::string& stage : assignments.StagesWith(rule->stage)) {
-      const Rule*& known = last[{rule->scope, rule->kind, stage}];
+      const PolicyRow*& known = last[{rule->scope, rule->kind, stage}];
       if (known != nullptr && known->place != rule->place) {
         remarks->insert(known->NotUsed(absl::StrCat(rule->place, " replaces it")));
         if (Contradicts(*rule, *known)) terms.rivals.push_back({known, rule});
@@ -95,7 +97,7 @@ LatePolicyOfStudent TermsOf(const std::vector<const Rule*>& rules, const Assignm
       terms.grace_seconds = std::llround(60 * std::min(rule->number, kMostMinutes));
     }
     if (rule->kind != Kind::kDeadline) continue;
-    if (rule->scope == Rule::Scope::kStudents && rule->time < terms.DeadlineOf(stage)) {
+    if (rule->scope == PolicyRow::Scope::kStudents && rule->time < terms.DeadlineOf(stage)) {
       terms.doubts[{rule->kind, stage}] =
           absl::StrCat(rule->place, " gives an earlier deadline for ", stage,
                        " than the class or section has. If it is an old extension, remove it.");
@@ -119,13 +121,13 @@ std::map<std::string, UnixTime> LastChancesOf(const LatePolicyOfStudent& terms,
   return chances;
 }
 
-Remarks QuestionDeadlines(const std::vector<Rule>& rules, const Assignments& assignments,
+Remarks QuestionDeadlines(const std::vector<PolicyRow>& rules, const Assignments& assignments,
                           const std::set<std::string>& graded) {
-  if (std::ranges::count(rules, Rule::Kind::kDeadline, &Rule::kind) == 0) {
+  if (std::ranges::count(rules, PolicyRow::Kind::kDeadline, &PolicyRow::kind) == 0) {
     // A course may state its policy before its dates.
-    const auto is_row_on_days = [](const Rule& it) {
+    const auto is_row_on_days = [](const PolicyRow& it) {
       return !it.is_of_course &&
-             (it.kind == Rule::Kind::kPercentADay || it.kind == Rule::Kind::kFreeDays);
+             (it.kind == PolicyRow::Kind::kPercentADay || it.kind == PolicyRow::Kind::kFreeDays);
     };
     if (std::ranges::none_of(rules, is_row_on_days)) return {};
     return {PrintedOnce({"No stage has a deadline, so the rules for late days are not used."})};

@@ -154,7 +154,7 @@ class SheetReader {
 
   // An error continues the sentence about the row.
   absl::StatusOr<MarkRow> Read(const TableRow& row) const {
-    MarkRow mark = {.rule = {.kind = Rule::Kind::kSet,
+    MarkRow mark = {.rule = {.kind = PolicyRow::Kind::kSet,
                              .place = table_.PlaceOf(row),
                              .who = Cell(row, SheetColumn::kWho)},
                     .sheet = table_.name,
@@ -317,7 +317,7 @@ std::string MarksFolder(const std::string& out_dir) {
 }
 
 absl::StatusOr<std::vector<MarkRow>> ReadMarkSheets(const Catalog& catalog,
-                                                    const std::vector<Rule>& rules,
+                                                    const std::vector<PolicyRow>& rules,
                                                     const std::string& out_dir, Remarks* remarks) {
   std::vector<MarkRow> marks;
   ASSIGN_OR_RETURN(const auto sheets, ListSheets(MarksFolder(out_dir), remarks));
@@ -326,7 +326,7 @@ absl::StatusOr<std::vector<MarkRow>> ReadMarkSheets(const Catalog& catalog,
   std::vector<std::string> wrong;
   for (const std::string& name : sheets) {
     ASSIGN_OR_RETURN(Table table,
-                     ReadRuleTable(MarksFolder(out_dir) + "/" + name, SheetForm(), 1, remarks));
+                     ReadPolicyTable(MarksFolder(out_dir) + "/" + name, SheetForm(), 1, remarks));
     const SheetReader reader(table, assignments, catalog.course.markings);
     for (const TableRow& row : table.rows) {
       if (reader.IsTotalRow(row)) {

@@ -11,13 +11,13 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "grading/gradebook/rules.h"
+#include "grading/gradebook/policy_rows.h"
 #include "runner/catalog.h"
 
 namespace grading {
 
 struct MarkRow {
-  Rule rule;          // its place, its students and its files; `stage` is the assignment's last one
+  PolicyRow rule;     // its place, its students and its files; `stage` is the assignment's last one
   std::string sheet;  // the name of its file
   std::string assignment;
   std::string part;  // empty for a comment on the whole assignment
@@ -37,7 +37,7 @@ std::string MarksFolder(const std::string& out_dir);
 
 // `rules` may join stages to an assignment. An error names each row that cannot be read.
 absl::StatusOr<std::vector<MarkRow>> ReadMarkSheets(const Catalog& catalog,
-                                                    const std::vector<Rule>& rules,
+                                                    const std::vector<PolicyRow>& rules,
                                                     const std::string& out_dir, Remarks* remarks);
 
 }  // namespace grading

@@ -26,7 +26,7 @@
 #include "grading/gradebook/marking_aid.h"
 #include "grading/gradebook/names.h"
 #include "grading/gradebook/report.h"
-#include "grading/gradebook/rule_owners.h"
+#include "grading/gradebook/row_owners.h"
 #include "grading/gradebook/stored_exports.h"
 #include "grading/gradebook/time_zone.h"
 #include "grading/gradebook/unmatched_rows.h"
@@ -168,7 +168,7 @@ void AddReports(std::vector<StudentGrade> grades, const std::vector<NamedPerson>
 
 // The last second of each stage that anybody may still hand in.
 std::map<std::string, UnixTime> OpenStages(const std::vector<StudentGrade>& grades,
-                                           const std::vector<Rule>& rows,
+                                           const std::vector<PolicyRow>& rows,
                                            const Assignments& assignments, absl::Time now) {
   std::map<std::string, UnixTime> open;
   const auto add = [&](const std::map<std::string, UnixTime>& chances) {
@@ -178,11 +178,12 @@ std::map<std::string, UnixTime> OpenStages(const std::vector<StudentGrade>& grad
   };
   for (const StudentGrade& grade : grades) add(grade.last_chances);
   // Without a roster, a student with an extension has no grade until the work arrives.
-  std::vector<const Rule*> of_class;
-  std::map<std::string, std::vector<const Rule*>> by_owner;
-  for (const Rule& row : rows) (row.who.empty() ? of_class : by_owner[row.who]).push_back(&row);
+  std::vector<const PolicyRow*> of_class;
+  std::map<std::string, std::vector<const PolicyRow*>> by_owner;
+  for (const PolicyRow& row : rows)
+    (row.who.empty() ? of_class : by_owner[row.who]).push_back(&row);
   for (const auto& [who, own] : by_owner) {
-    std::vector<const Rule*> rules = of_class;
+    std::vector<const PolicyRow*> rules = of_class;
     rules.insert(rules.end(), own.begin(), own.end());
     std::set<Remark> ignored;
     const LatePolicyOfStudent terms = TermsOf(rules, assignments, &ignored);
@@ -311,8 +312,8 @@ Semester CountInOrder(FreeDaysOrder kept, const Catalog& catalog, const Semester
   const People people(reports.roster.students, tables.other_rows, submissions, assignments.all());
   std::vector<NamedPerson> named = NamePeople(people, store.students);
   ExplainWithdrawals(store, &named);
-  std::vector<Rule> rows = count.ledger.WithTheirFiles(tables.rules);
-  const auto rules = RulesOfPeople(people, named, &rows, &remarks);
+  std::vector<PolicyRow> rows = count.ledger.WithTheirFiles(tables.rules);
+  const auto rules = PolicyRowsOfPeople(people, named, &rows, &remarks);
   NoteMatches(rows, &count);
   const auto marks = MarksOfPeople(tables.marks, people, named, &count);
   const auto facts_of = [&](size_t person) {
@@ -370,7 +371,7 @@ absl::StatusOr<SemesterTables> ReadTables(const Catalog& catalog, const std::str
     ASSIGN_OR_RETURN(auto read, ReadRoster(roster, &tables.remarks));
     tables.other_rows = std::exchange(tables.roster, std::move(read)).students;
   }
-  ASSIGN_OR_RETURN(tables.rules, ReadRules(catalog, out_dir, &tables.remarks));
+  ASSIGN_OR_RETURN(tables.rules, ReadPolicyRows(catalog, out_dir, &tables.remarks));
   ASSIGN_OR_RETURN(tables.marks, ReadMarkSheets(catalog, tables.rules, out_dir, &tables.remarks));
   return tables;
 }
@@ -378,7 +379,7 @@ absl::StatusOr<SemesterTables> ReadTables(const Catalog& catalog, const std::str
 FreeDaysOrder KeptOrder(const Catalog& catalog, const SemesterTables& tables, const Store& store) {
   if (store.free_days_order) return *store.free_days_order;
   SemesterTables without_order = tables;
-  std::erase_if(without_order.rules, [](const Rule& it) { return it.order.has_value(); });
+  std::erase_if(without_order.rules, [](const PolicyRow& it) { return it.order.has_value(); });
   return RecountedFreeDaysOrder(store, [&](FreeDaysOrder order) {
     return CountInOrder(order, catalog, without_order, store, absl::Now()).grades;
   });
@@ -389,7 +390,7 @@ Semester CountSemester(const Catalog& catalog, const SemesterTables& tables, con
   const FreeDaysOrder kept = KeptOrder(catalog, tables, store);
   Semester semester = CountInOrder(kept, catalog, tables, store, now);
   semester.free_days_order = kept;
-  for (const Rule& rule : tables.rules) {
+  for (const PolicyRow& rule : tables.rules) {
     if (rule.order) semester.free_days_order = *rule.order;
   }
   if (semester.free_days_order != kept && !store.students.empty()) {

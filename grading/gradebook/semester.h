@@ -16,7 +16,7 @@
 #include "absl/time/clock.h"
 #include "grading/gradebook/choice.h"
 #include "grading/gradebook/mark_sheets.h"
-#include "grading/gradebook/rules.h"
+#include "grading/gradebook/policy_rows.h"
 #include "grading/gradebook/store.h"
 #include "grading/gradebook/student_grade.h"
 #include "grading/gradebook/team_links.h"
@@ -33,7 +33,7 @@ namespace grading {
 struct SemesterTables {
   Roster roster;
   std::vector<Student> other_rows;  // of roster.csv, if the command names another roster
-  std::vector<Rule> rules;
+  std::vector<PolicyRow> rules;
   std::vector<MarkRow> marks;
   Remarks remarks;
 };

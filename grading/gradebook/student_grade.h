@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "grading/gradebook/rules.h"
+#include "grading/gradebook/policy_rows.h"
 #include "grading/gradebook/stored_result.h"
 #include "runner/results/grade.h"
 
@@ -42,9 +42,10 @@ struct StageGrade {
   std::optional<CountedVersion> version;  // nothing if all points were given by hand
   std::optional<UnixTime> deadline;       // the student's own
   std::vector<Notice> notices;            // those of the result, too
-  std::vector<const Rule*> reviews;  // the rows "ok" and "set" that were written for this result
-  bool has_late_work = false;        // also if another version counts
-  bool is_settled = false;           // a person has reviewed all its doubts
+  std::vector<const PolicyRow*>
+      reviews;                 // the rows "ok" and "set" that were written for this result
+  bool has_late_work = false;  // also if another version counts
+  bool is_settled = false;     // a person has reviewed all its doubts
 
   const std::string& name() const { return score.stage.name; }
   // The result that counts, or null.

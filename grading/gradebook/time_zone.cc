@@ -7,7 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "grading/gradebook/deadline_rules.h"
+#include "grading/gradebook/deadline_rows.h"
 #include "grading/gradebook/settings.h"
 #include "grading/migrations/old_releases.h"
 #include "grading/tables/times.h"

@@ -23,12 +23,12 @@ void AddUnclearRow(const std::string& stage, const std::string& facts, const std
 }
 
 // A row for one student may make an exception from a row for a team, or for the class.
-bool IsException(const Rule& rule, const Rule& from) {
+bool IsException(const PolicyRow& rule, const PolicyRow& from) {
   return rule.scope > from.scope || rule.reach < from.reach;
 }
 
-bool AreContradictory(const Rule& earlier, const Rule& later) {
-  using enum Rule::Kind;
+bool AreContradictory(const PolicyRow& earlier, const PolicyRow& later) {
+  using enum PolicyRow::Kind;
   // An excuse holds wherever its row stands.
   if (earlier.kind == kExcuse) return later.changes_points() && !IsException(earlier, later);
   if (IsException(later, earlier)) return false;
@@ -37,11 +37,11 @@ bool AreContradictory(const Rule& earlier, const Rule& later) {
 }
 
 // A "set" replaces the rows above it, as the manual says. A repeated row may have been pasted twice.
-void RemarkOnPair(const Rule& earlier, const Rule& later, StudentGrade* grade,
+void RemarkOnPair(const PolicyRow& earlier, const PolicyRow& later, StudentGrade* grade,
                   std::set<Remark>* remarks) {
-  if (!earlier.changes_points() || !later.changes_points() || earlier.kind == Rule::Kind::kSet)
+  if (!earlier.changes_points() || !later.changes_points() || earlier.kind == PolicyRow::Kind::kSet)
     return;
-  if (later.kind == Rule::Kind::kSet) {
+  if (later.kind == PolicyRow::Kind::kSet) {
     if (IsException(later, earlier)) return;
     remarks->insert(earlier.NotUsed(absl::StrCat(later.place, " sets the points afterwards")));
     return;
@@ -56,10 +56,10 @@ void RemarkOnPair(const Rule& earlier, const Rule& later, StudentGrade* grade,
 }
 
 // A row for a total applies after those for stages, wherever it stands, and skips excused stages.
-void QuestionPair(const Rule* earlier, const Rule* later, StudentGrade* grade,
+void QuestionPair(const PolicyRow* earlier, const PolicyRow* later, StudentGrade* grade,
                   std::set<Remark>* remarks) {
   if (earlier->is_total && !later->is_total) std::swap(earlier, later);
-  const bool is_partly_excused = earlier->kind == Rule::Kind::kExcuse &&
+  const bool is_partly_excused = earlier->kind == PolicyRow::Kind::kExcuse &&
                                  earlier->stages_of_row.size() < later->stages_of_row.size();
   if (later->is_total && is_partly_excused) return;
   if (AreContradictory(*earlier, *later))
@@ -69,16 +69,16 @@ void QuestionPair(const Rule* earlier, const Rule* later, StudentGrade* grade,
 
 }  // namespace
 
-void QuestionRows(const std::vector<const Rule*>& rules, StudentGrade* grade,
+void QuestionRows(const std::vector<const PolicyRow*>& rules, StudentGrade* grade,
                   std::set<Remark>* remarks) {
-  std::vector<const Rule*> before;  // the rows of adjustments.csv so far
-  for (const Rule* rule : rules) {
-    for (const Rule::Unclear& doubt : rule->unclear) {
+  std::vector<const PolicyRow*> before;  // the rows of adjustments.csv so far
+  for (const PolicyRow* rule : rules) {
+    for (const PolicyRow::Unclear& doubt : rule->unclear) {
       remarks->insert(PrintedOnce(rule->RemarkOnIt(doubt.remark)));
       AddUnclearRow(rule->stage, rule->Key(), doubt.text, grade);
     }
-    if (!rule->changes_points() && rule->kind != Rule::Kind::kExcuse) continue;
-    for (const Rule* earlier : before) {
+    if (!rule->changes_points() && rule->kind != PolicyRow::Kind::kExcuse) continue;
+    for (const PolicyRow* earlier : before) {
       if (earlier->stage == rule->stage) QuestionPair(earlier, rule, grade, remarks);
     }
     // A copy would give each later row the same remarks again.
@@ -88,8 +88,8 @@ void QuestionRows(const std::vector<const Rule*>& rules, StudentGrade* grade,
 
 void QuestionRivals(const RivalRows& rows, const std::string& stage, StudentGrade* grade,
                     std::set<Remark>* remarks) {
-  const Rule &earlier = *rows.earlier, &later = *rows.later;
-  const Rule& holds = earlier.kind == Rule::Kind::kExcuse ? earlier : later;
+  const PolicyRow &earlier = *rows.earlier, &later = *rows.later;
+  const PolicyRow& holds = earlier.kind == PolicyRow::Kind::kExcuse ? earlier : later;
   const std::string text =
       absl::StrCat(earlier.place, " and ", later.place, " contradict each other, and ", holds.place,
                    " holds. Remove one of the two.");

@@ -17,7 +17,7 @@ namespace grading {
 
 // Questions the rules that are unclear by themselves, and the adjustments that contradict each other.
 // `rules` are all that apply to the student.
-void QuestionRows(const std::vector<const Rule*>& rules, StudentGrade* grade,
+void QuestionRows(const std::vector<const PolicyRow*>& rules, StudentGrade* grade,
                   std::set<Remark>* remarks);
 
 // Questions two rows that contradict each other in this stage.

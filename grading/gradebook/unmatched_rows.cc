@@ -12,7 +12,7 @@ namespace {
 
 // Questions the rule's stages in the grades of these persons, or of all if there are none. Returns false if nobody
 // has such a stage.
-bool QuestionGrades(const Rule& rule, const std::vector<size_t>& persons,
+bool QuestionGrades(const PolicyRow& rule, const std::vector<size_t>& persons,
                     std::vector<StudentGrade>* grades) {
   constexpr size_t kMostNotices = 5;  // a table of another class has hundreds of such rows
   const Notice notice = {
@@ -35,9 +35,9 @@ bool QuestionGrades(const Rule& rule, const std::vector<size_t>& persons,
 
 }  // namespace
 
-void NoteMatches(const std::vector<Rule>& rules, ClassCount* count) {
-  for (const Rule& rule : rules) {
-    if (rule.who.empty() || rule.kind == Rule::Kind::kAccept) continue;
+void NoteMatches(const std::vector<PolicyRow>& rules, ClassCount* count) {
+  for (const PolicyRow& rule : rules) {
+    if (rule.who.empty() || rule.kind == PolicyRow::Kind::kAccept) continue;
     if (rule.reach > 0) count->ledger.RecordMatch(rule);
     if (!rule.unmatched) continue;
     if (rule.unmatched->is_ambiguous || !count->ledger.HasMatched(rule))
@@ -45,15 +45,15 @@ void NoteMatches(const std::vector<Rule>& rules, ClassCount* count) {
   }
 }
 
-void QuestionUnmatchedRows(const std::vector<Rule>& rules, bool has_roster,
+void QuestionUnmatchedRows(const std::vector<PolicyRow>& rules, bool has_roster,
                            std::vector<StudentGrade>* grades) {
-  for (const Rule& rule : rules) {
+  for (const PolicyRow& rule : rules) {
     const std::vector<size_t>& similar = rule.unmatched->persons;
     if (!similar.empty() && QuestionGrades(rule, similar, grades)) continue;
     if (rule.unmatched->is_ambiguous) continue;
     // Without a roster, a student with an extension or an excuse is unknown until their work arrives.
-    const bool may_be_early = rule.is_about_lateness() || rule.kind == Rule::Kind::kExcuse;
-    if (has_roster || !may_be_early || rule.scope == Rule::Scope::kSection)
+    const bool may_be_early = rule.is_about_lateness() || rule.kind == PolicyRow::Kind::kExcuse;
+    if (has_roster || !may_be_early || rule.scope == PolicyRow::Scope::kSection)
       QuestionGrades(rule, {}, grades);
   }
 }

@@ -13,10 +13,10 @@
 namespace grading {
 
 // Adds the rules that could change points to `count->unmatched_rows`. A row that once matched is left out, because its
-// student has left the course. REQUIRES: RulesOfPeople() has seen the rules.
-void NoteMatches(const std::vector<Rule>& rules, ClassCount* count);
+// student has left the course. REQUIRES: PolicyRowsOfPeople() has seen the rules.
+void NoteMatches(const std::vector<PolicyRow>& rules, ClassCount* count);
 
-void QuestionUnmatchedRows(const std::vector<Rule>& rules, bool has_roster,
+void QuestionUnmatchedRows(const std::vector<PolicyRow>& rules, bool has_roster,
                            std::vector<StudentGrade>* grades);
 
 }  // namespace grading

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "grading/gradebook/rules.h"
+#include "grading/gradebook/policy_rows.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -15,7 +15,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
-#include "grading/gradebook/deadline_rules.h"
+#include "grading/gradebook/deadline_rows.h"
 #include "grading/tables/numbers.h"
 #include "grading/tables/table.h"
 #include "runner/names.h"
@@ -42,9 +42,9 @@ absl::StatusOr<std::string> ParseStage(const std::vector<Stage>& stages, const s
 
 // A number without a sign has always added points, but its author may have meant the whole grade.
 // Spreadsheets remove a plus when they save a number, so "add" is a second clear form.
-void QuestionBareNumber(Rule* rule) {
+void QuestionBareNumber(PolicyRow* rule) {
   const std::string number = absl::StrCat(rule->number);
-  const std::string written = number + (rule->kind == Rule::Kind::kAddPercent ? "%" : "");
+  const std::string written = number + (rule->kind == PolicyRow::Kind::kAddPercent ? "%" : "");
   const std::string text =
       absl::StrCat(rule->place, " has no sign, so it adds ", written,
                    " to the points. Write \"set ", number, "\" to replace the points, or \"+",
@@ -53,30 +53,30 @@ void QuestionBareNumber(Rule* rule) {
 }
 
 // Reads "+5", "add 5", "-10", "20%", "set 80", "ok" or "excused".
-bool ParsePoints(const std::string& cell, Rule* rule) {
+bool ParsePoints(const std::string& cell, PolicyRow* rule) {
   const std::string folded = Folded(cell);
   absl::string_view text = folded;
   if (text == "ok") {
-    rule->kind = Rule::Kind::kAccept;
+    rule->kind = PolicyRow::Kind::kAccept;
     return true;
   }
   if (folded.starts_with("ok ") && IsFilesWord(folded.substr(3))) {
-    rule->kind = Rule::Kind::kAccept;
+    rule->kind = PolicyRow::Kind::kAccept;
     rule->files = {folded.substr(3)};
     rule->admits_files = true;
     return true;
   }
   if (text == "excused" || text == "ex") {
-    rule->kind = Rule::Kind::kExcuse;
+    rule->kind = PolicyRow::Kind::kExcuse;
     return true;
   }
   const bool says_add = absl::ConsumePrefix(&text, "add");
   for (const char* word : {"set to", "set", "="}) {
-    if (!says_add && absl::ConsumePrefix(&text, word)) rule->kind = Rule::Kind::kSet;
+    if (!says_add && absl::ConsumePrefix(&text, word)) rule->kind = PolicyRow::Kind::kSet;
   }
   if (absl::ConsumeSuffix(&text, "%")) {
-    if (rule->kind == Rule::Kind::kSet) return false;
-    rule->kind = Rule::Kind::kAddPercent;
+    if (rule->kind == PolicyRow::Kind::kSet) return false;
+    rule->kind = PolicyRow::Kind::kAddPercent;
   }
   const std::optional<double> number = ParseNumber(std::string(text));
   if (!number) return false;
@@ -95,18 +95,18 @@ std::optional<std::string> SubjectOfTotal(const Catalog& catalog, const std::str
 }
 
 // Whoever names an assignment, or takes all points of its last stage, probably means its marks too.
-bool SeemsMeantForTotal(const Catalog& catalog, const Rule& rule, const std::string& cell,
+bool SeemsMeantForTotal(const Catalog& catalog, const PolicyRow& rule, const std::string& cell,
                         const std::string& assignment) {
   if (!rule.changes_points() || rule.is_total) return false;
   const bool names_stage = ParseStage(catalog.stages, cell).ok();
   if (KeyOf(assignment) == KeyOf(cell) && !names_stage) return true;
-  const bool takes_all = rule.number == (rule.kind == Rule::Kind::kSet ? 0 : -100);
+  const bool takes_all = rule.number == (rule.kind == PolicyRow::Kind::kSet ? 0 : -100);
   const auto stages = ParseStages(catalog, assignment);
   return takes_all && stages.ok() && !stages->empty() &&
          rule.stages_of_row == std::vector{stages->back()};
 }
 
-void SuggestTotal(const Catalog& catalog, const std::string& cell, Rule* rule) {
+void SuggestTotal(const Catalog& catalog, const std::string& cell, PolicyRow* rule) {
   for (const Marking& it : catalog.course.markings) {
     if (it.parts.empty() || !SeemsMeantForTotal(catalog, *rule, cell, it.assignment)) continue;
     const std::string text =
@@ -117,34 +117,35 @@ void SuggestTotal(const Catalog& catalog, const std::string& cell, Rule* rule) {
 }
 
 absl::Status ReadAdjustments(const Catalog& catalog, const std::string& out_dir,
-                             std::vector<Rule>* rules, Remarks* remarks) {
+                             std::vector<PolicyRow>* rules, Remarks* remarks) {
   const Titles comments = {"comment", "comments", "reason"};
   const TableForm form = {.columns = {WhoTitles(), {"stage"}, {"points"}, comments, {"files"}},
                           .wanted = "\"submission,stage,points,comment\"",
                           .free_text = comments,
                           .implied_header = {"submission", "stage", "points", "comment"}};
-  ASSIGN_OR_RETURN(const auto table, ReadRuleTable(out_dir + "/adjustments.csv", form, 3, remarks));
+  ASSIGN_OR_RETURN(const auto table,
+                   ReadPolicyTable(out_dir + "/adjustments.csv", form, 3, remarks));
   const ColumnNumber who = table.Find(form.columns[0]), stage = table.Find(form.columns[1]);
   const ColumnNumber points = table.Find(form.columns[2]), comment = table.Find(comments);
   for (const TableRow& row : table.above) {
-    if (Rule rule; ParsePoints(row[points], &rule) && !row[stage].empty())
+    if (PolicyRow rule; ParsePoints(row[points], &rule) && !row[stage].empty())
       return AboveHeader(table, row);
   }
   for (const TableRow& row : table.rows) {
     const std::optional<std::string> total = SubjectOfTotal(catalog, row[stage]);
     const auto names = ParseStages(catalog, total.value_or(row[stage]));
     if (!names.ok()) return WrongRow(table, row, std::string(names.status().message()));
-    Rule rule = {.place = table.PlaceOf(row),
-                 .who = row[who],
-                 .stages_of_row = *names,
-                 .comment = row[comment],
-                 .is_total = total.has_value()};
+    PolicyRow rule = {.place = table.PlaceOf(row),
+                      .who = row[who],
+                      .stages_of_row = *names,
+                      .comment = row[comment],
+                      .is_total = total.has_value()};
     if (!ParsePoints(row[points], &rule)) {
       return WrongRow(table, row,
                       "write the points as in -10 (or +10), -20% (of the earned points), set 80, "
                       "ok or excused");
     }
-    if (rule.kind == Rule::Kind::kExcuse && rule.who.empty()) {
+    if (rule.kind == PolicyRow::Kind::kExcuse && rule.who.empty()) {
       return WrongRow(table, row, "name the student who is excused");
     }
     if (rule.changes_points() && names->size() > 1 && !rule.is_total) {
@@ -158,18 +159,18 @@ absl::Status ReadAdjustments(const Catalog& catalog, const std::string& out_dir,
     }
     RETURN_IF_ERROR(ParseFiles(table, row, &rule));
     if (rule.comment.empty() && rule.is_adjustment()) rule.comment = "changed by hand";
-    AddRules(std::move(rule), rules);
+    AddPolicyRows(std::move(rule), rules);
   }
   return absl::OkStatus();
 }
 
 // A stage of two assignments would have two deadlines.
-absl::Status CheckAssignments(const CourseGrading& course, const std::vector<Rule>& rules) {
+absl::Status CheckAssignments(const CourseGrading& course, const std::vector<PolicyRow>& rules) {
   std::map<std::string, std::vector<std::string>> joined;  // by each of the stages
   for (const Assignment& assignment : course.assignments) {
     for (const std::string& stage : assignment.stages) joined[stage] = assignment.stages;
   }
-  for (const Rule& rule : rules) {
+  for (const PolicyRow& rule : rules) {
     if (!rule.joins_stages()) continue;
     const auto& first = joined.emplace(rule.stage, rule.stages_of_row).first->second;
     if (std::ranges::is_permutation(first, rule.stages_of_row)) continue;
@@ -177,7 +178,7 @@ absl::Status CheckAssignments(const CourseGrading& course, const std::vector<Rul
         rule.place, ": ", rule.stage, " is in the assignments ", absl::StrJoin(first, "+"), " and ",
         absl::StrJoin(rule.stages_of_row, "+"), ", but a stage can be in only one."));
   }
-  for (const Rule& rule : rules) {
+  for (const PolicyRow& rule : rules) {
     const std::vector<std::string> whole =
         joined.contains(rule.stage) ? joined.at(rule.stage) : std::vector{rule.stage};
     if (!rule.is_total || std::ranges::is_permutation(whole, rule.stages_of_row)) continue;
@@ -212,7 +213,7 @@ absl::StatusOr<std::vector<std::string>> ParseStages(const Catalog& catalog,
   return names;
 }
 
-void AddRules(Rule rule, std::vector<Rule>* rules) {
+void AddPolicyRows(PolicyRow rule, std::vector<PolicyRow>* rules) {
   if (rule.stages_of_row.empty()) rules->push_back(rule);
   for (const std::string& stage : rule.stages_of_row) {
     rule.stage = stage;
@@ -220,7 +221,7 @@ void AddRules(Rule rule, std::vector<Rule>* rules) {
   }
 }
 
-absl::Status ParseFiles(const Table& table, const TableRow& row, Rule* rule) {
+absl::Status ParseFiles(const Table& table, const TableRow& row, PolicyRow* rule) {
   const std::string word = Folded(row.digest.empty() ? row[table.Find({"files"})] : row.digest);
   if (word.empty()) return absl::OkStatus();
   if (!IsFilesWord(word)) {
@@ -236,8 +237,8 @@ absl::Status AboveHeader(const Table& table, const TableRow& row) {
 
 Titles WhoTitles() { return {"submission", "student", "who", "login", "email", "id", "name"}; }
 
-absl::StatusOr<Table> ReadRuleTable(const std::string& path, const TableForm& form, size_t needed,
-                                    Remarks* remarks) {
+absl::StatusOr<Table> ReadPolicyTable(const std::string& path, const TableForm& form, size_t needed,
+                                      Remarks* remarks) {
   ASSIGN_OR_RETURN(const bool exists, PathExists(path));
   if (!exists) return Table();
   ASSIGN_OR_RETURN(Table table, ReadTable(path, form));
@@ -279,35 +280,36 @@ std::string FilesWord(const StoredResult* result) {
   return result->digest.empty() ? "none" : result->digest;
 }
 
-bool Rule::IsAbout(const StoredResult* result) const {
+bool PolicyRow::IsAbout(const StoredResult* result) const {
   return std::ranges::any_of(
       files, [&](const std::string& word) { return FilesWord(result).starts_with(word); });
 }
 
-std::string Rule::Key() const {
+std::string PolicyRow::Key() const {
   return absl::StrCat(static_cast<int>(kind), is_total ? " total of " : " ", stage, " ",
                       Folded(who), " ", number, " ", time, " ", copies, " ", comment);
 }
 
-Remark Rule::RemarkOnIt(const std::string& text) const {
+Remark PolicyRow::RemarkOnIt(const std::string& text) const {
   return {text, stages_of_row.empty() && !stage.empty() ? std::vector{stage} : stages_of_row};
 }
 
-Remark Rule::NotUsed(const std::string& why) const {
+Remark PolicyRow::NotUsed(const std::string& why) const {
   const Remark remark = RemarkOnIt(absl::StrCat(place, " is not used, because ", why, "."));
   // A table is the place for exceptions from the course, so nothing is left to fix.
   return is_of_course ? PrintedOnce(remark) : remark;
 }
 
-absl::StatusOr<std::vector<Rule>> ReadRules(const Catalog& catalog, const std::string& out_dir,
-                                            Remarks* remarks) {
-  std::vector<Rule> rules;
-  RETURN_IF_ERROR(AddRulesOfCourse(catalog.course.grading, &rules));
+absl::StatusOr<std::vector<PolicyRow>> ReadPolicyRows(const Catalog& catalog,
+                                                      const std::string& out_dir,
+                                                      Remarks* remarks) {
+  std::vector<PolicyRow> rules;
+  RETURN_IF_ERROR(AddPolicyRowsOfCourse(catalog.course.grading, &rules));
   RETURN_IF_ERROR(ReadAdjustments(catalog, out_dir, &rules, remarks));
   RETURN_IF_ERROR(ReadDeadlines(catalog, out_dir, &rules, remarks));
   RETURN_IF_ERROR(CheckAssignments(catalog.course.grading, rules));
   std::map<std::string, int> seen;
-  for (Rule& rule : rules) rule.copies = seen[rule.Key()]++;
+  for (PolicyRow& rule : rules) rule.copies = seen[rule.Key()]++;
   return rules;
 }
 

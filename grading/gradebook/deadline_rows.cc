@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "grading/gradebook/deadline_rules.h"
+#include "grading/gradebook/deadline_rows.h"
 
 #include <algorithm>
 #include <optional>
@@ -18,34 +18,34 @@ namespace grading {
 namespace {
 
 // The kind of a row about the late policy. Nothing for a row about a date.
-std::optional<Rule::Kind> KindOfPolicy(const std::string& what) {
+std::optional<PolicyRow::Kind> KindOfPolicy(const std::string& what) {
   const std::string key = KeyOf(what);
-  if (key == "percentaday" || key == "percentperday") return Rule::Kind::kPercentADay;
-  if (key == "freedays") return Rule::Kind::kFreeDays;
-  if (key == "graceminutes" || key == "minutesofgrace") return Rule::Kind::kGraceMinutes;
+  if (key == "percentaday" || key == "percentperday") return PolicyRow::Kind::kPercentADay;
+  if (key == "freedays") return PolicyRow::Kind::kFreeDays;
+  if (key == "graceminutes" || key == "minutesofgrace") return PolicyRow::Kind::kGraceMinutes;
   return std::nullopt;
 }
 
-absl::Status ParseOrderRow(const std::string& value, Rule* rule) {
+absl::Status ParseOrderRow(const std::string& value, PolicyRow* rule) {
   if (!rule->who.empty()) {
     return absl::InvalidArgumentError(
         "the order of free days applies to the whole class, so leave the submission empty");
   }
-  rule->kind = Rule::Kind::kFreeDaysOrder;
+  rule->kind = PolicyRow::Kind::kFreeDaysOrder;
   ASSIGN_OR_RETURN(rule->order, ParseFreeDaysOrder(value));
   return absl::OkStatus();
 }
 
 // Reads the columns "what" and "value". The error continues a sentence.
 absl::Status ParseDeadline(const Catalog& catalog, const std::string& what,
-                           const std::string& value, DateOrder order, Rule* rule) {
+                           const std::string& value, DateOrder order, PolicyRow* rule) {
   if (KeyOf(what) == "freedaysorder") return ParseOrderRow(value, rule);
-  if (const std::optional<Rule::Kind> kind = KindOfPolicy(what)) {
+  if (const std::optional<PolicyRow::Kind> kind = KindOfPolicy(what)) {
     rule->kind = *kind;
     rule->number = ParseNumber(std::string(absl::StripSuffix(Folded(value), "%"))).value_or(-1);
     // A spreadsheet saves 10% as 0.1.
     const bool is_fraction = rule->number > 0 && rule->number < 1 && !value.ends_with('%');
-    if (rule->kind == Rule::Kind::kPercentADay && is_fraction) {
+    if (rule->kind == PolicyRow::Kind::kPercentADay && is_fraction) {
       rule->doubt_if_late =
           absl::StrCat(rule->place, " makes a late day cost only ", rule->number,
                        "% of the points. Write ", 100 * rule->number, "% or ", rule->number, "%.");
@@ -57,9 +57,9 @@ absl::Status ParseDeadline(const Catalog& catalog, const std::string& what,
   const size_t plus = std::min(what.find('+'), what.size());
   const std::string first = KeyOf(what.substr(0, plus));
   absl::string_view rest = first;
-  rule->kind = Rule::Kind::kDeadline;
-  if (absl::ConsumePrefix(&rest, "handedin")) rule->kind = Rule::Kind::kHandedIn;
-  if (absl::ConsumePrefix(&rest, "lastday")) rule->kind = Rule::Kind::kLastDay;
+  rule->kind = PolicyRow::Kind::kDeadline;
+  if (absl::ConsumePrefix(&rest, "handedin")) rule->kind = PolicyRow::Kind::kHandedIn;
+  if (absl::ConsumePrefix(&rest, "lastday")) rule->kind = PolicyRow::Kind::kLastDay;
   const auto names =
       ParseStages(catalog, rest == first ? what : absl::AsciiStrToUpper(rest) + what.substr(plus));
   if (!names.ok()) {
@@ -68,13 +68,14 @@ absl::Status ParseDeadline(const Catalog& catalog, const std::string& what,
         R"(; a row is about a stage, "2A+2B", "percent a day", "free days", "free days order", "grace minutes", "time zone", "last day 2A" or "handed in 2A")"));
   }
   rule->stages_of_row = *names;
-  if (rule->kind == Rule::Kind::kHandedIn && rule->who.empty()) {
+  if (rule->kind == PolicyRow::Kind::kHandedIn && rule->who.empty()) {
     return absl::InvalidArgumentError("name the submission that this time applies to");
   }
   ASSIGN_OR_RETURN(const TimeSpan time, ParseTime(value, order));
   // A date alone is the end of that day, for all kinds.
   const bool is_day = time.last_second - time.first_second >= 60;
-  rule->time = is_day || rule->kind != Rule::Kind::kHandedIn ? time.last_second : time.first_second;
+  rule->time =
+      is_day || rule->kind != PolicyRow::Kind::kHandedIn ? time.last_second : time.first_second;
   rule->zone = time.zone;
   // A spreadsheet adds 00:00 to a date.
   if (rule->is_about_lateness() &&
@@ -113,7 +114,7 @@ absl::StatusOr<DeadlinesTable> ReadDeadlinesTable(const std::string& out_dir, Re
                                       {"files"}},
                           .wanted = "\"what,submission,value\"",
                           .implied_header = {"what", "submission", "value", "comment"}};
-  ASSIGN_OR_RETURN(const auto table, ReadRuleTable(out_dir + "/deadlines.csv", form, 3, remarks));
+  ASSIGN_OR_RETURN(const auto table, ReadPolicyTable(out_dir + "/deadlines.csv", form, 3, remarks));
   return DeadlinesTable{table, table.Find(form.columns[0]), table.Find(form.columns[1]),
                         table.Find(form.columns[2])};
 }
@@ -121,21 +122,21 @@ absl::StatusOr<DeadlinesTable> ReadDeadlinesTable(const std::string& out_dir, Re
 }  // namespace
 
 absl::Status ReadDeadlines(const Catalog& catalog, const std::string& out_dir,
-                           std::vector<Rule>* rules, Remarks* remarks) {
+                           std::vector<PolicyRow>* rules, Remarks* remarks) {
   ASSIGN_OR_RETURN(const DeadlinesTable deadlines, ReadDeadlinesTable(out_dir, remarks));
   const auto& [table, what, who, value] = deadlines;
   std::vector<std::string> texts;
   for (const TableRow& row : table.rows) texts.push_back(row[value]);
   const DateOrder order = OrderOfDates(texts);
   for (const TableRow& row : table.above) {
-    Rule rule = {.who = row[who]};
+    PolicyRow rule = {.who = row[who]};
     if (deadlines.IsAboutZone(row) ||
         ParseDeadline(catalog, row[what], row[value], order, &rule).ok())
       return AboveHeader(table, row);
   }
   for (const TableRow& row : table.rows) {
     if (deadlines.IsAboutZone(row)) continue;
-    Rule rule = {.place = table.PlaceOf(row), .who = row[who]};
+    PolicyRow rule = {.place = table.PlaceOf(row), .who = row[who]};
     const absl::Status status = ParseDeadline(catalog, row[what], row[value], order, &rule);
     if (!status.ok()) return WrongRow(table, row, std::string(status.message()));
     if (rule.stages_of_row.empty() && IsSplitNumber(table, row[table.Find({"comment"})])) {
@@ -147,14 +148,14 @@ absl::Status ReadDeadlines(const Catalog& catalog, const std::string& out_dir,
       return WrongRow(table, row, "its time is in two cells; write it as in 2026-10-01 23:59");
     }
     RETURN_IF_ERROR(ParseFiles(table, row, &rule));
-    AddRules(std::move(rule), rules);
+    AddPolicyRows(std::move(rule), rules);
   }
   return absl::OkStatus();
 }
 
-absl::Status AddRulesOfCourse(const CourseGrading& course, std::vector<Rule>* rules) {
+absl::Status AddPolicyRowsOfCourse(const CourseGrading& course, std::vector<PolicyRow>* rules) {
   for (const auto& [what, value] : course.late) {
-    const std::optional<Rule::Kind> kind = KindOfPolicy(what);
+    const std::optional<PolicyRow::Kind> kind = KindOfPolicy(what);
     if (!kind) return absl::InternalError(absl::StrCat("course.json has the setting ", what, "."));
     const std::string place = absl::StrCat("The value of \"", what, "\" in course.toml");
     rules->push_back({.kind = *kind, .place = place, .number = value, .is_of_course = true});
@@ -164,19 +165,19 @@ absl::Status AddRulesOfCourse(const CourseGrading& course, std::vector<Rule>* ru
     RETURN_IF_ERROR(ParseOrderRow(course.free_days_order, &rules->back()));
   }
   for (const Assignment& assignment : course.assignments) {
-    Rule rule = {.stages_of_row = assignment.stages, .is_of_course = true};
+    PolicyRow rule = {.stages_of_row = assignment.stages, .is_of_course = true};
     if (!assignment.time_zone.empty() && !absl::LoadTimeZone(assignment.time_zone, &rule.zone)) {
       return absl::FailedPreconditionError(absl::StrCat("this machine does not know the time zone ",
                                                         assignment.time_zone, "; install tzdata."));
     }
-    const auto add = [&](Rule::Kind kind, const char* what, int64_t time) {
+    const auto add = [&](PolicyRow::Kind kind, const char* what, int64_t time) {
       rule.kind = kind;
       rule.place = absl::StrCat("The ", what, " of ", assignment.name, " in course.toml");
       rule.time = time;
-      if (time != 0) AddRules(rule, rules);
+      if (time != 0) AddPolicyRows(rule, rules);
     };
-    add(Rule::Kind::kDeadline, "due date", assignment.due);
-    add(Rule::Kind::kLastDay, "last day", assignment.last_day);
+    add(PolicyRow::Kind::kDeadline, "due date", assignment.due);
+    add(PolicyRow::Kind::kLastDay, "last day", assignment.last_day);
   }
   return absl::OkStatus();
 }

@@ -4,8 +4,8 @@
 // deadlines.csv. They may change during a semester. Then the points are counted again, without a test.
 // docs/deadlines.md has their formats. The dates and the late policy of course.toml become rules, too.
 
-#ifndef RAFTLAB_GRADING_GRADEBOOK_RULES_H_
-#define RAFTLAB_GRADING_GRADEBOOK_RULES_H_
+#ifndef RAFTLAB_GRADING_GRADEBOOK_POLICY_ROWS_H_
+#define RAFTLAB_GRADING_GRADEBOOK_POLICY_ROWS_H_
 
 #include <cstdint>
 #include <optional>
@@ -23,7 +23,7 @@
 namespace grading {
 
 // One row of a table.
-struct Rule {
+struct PolicyRow {
   enum class Kind {
     kDeadline,
     kHandedIn,
@@ -78,7 +78,7 @@ struct Rule {
       false;  // "ok DIGEST": these files may count, although they resemble our solution
   std::vector<Unclear> unclear;
   std::string doubt_if_late;  // the same, for a row that can be wrong only for late work
-  // RulesOfPeople() sets these.
+  // PolicyRowsOfPeople() sets these.
   Scope scope = Scope::kClass;
   size_t reach = 0;  // the number of students that it applies to
   bool names_one_alone = false;
@@ -107,7 +107,7 @@ struct Rule {
   Remark NotUsed(const std::string& why) const;
 };
 
-// The word for the files of a result in Rule::files.
+// The word for the files of a result in PolicyRow::files.
 std::string FilesWord(const StoredResult* result);
 
 // Is this "none", or a long enough prefix of a digest?
@@ -118,8 +118,8 @@ Titles WhoTitles();
 
 // Reads a table of the folder, which may be absent. It must have the first `needed` columns of the
 // form. A column that matters is never ignored because of a misspelt title.
-absl::StatusOr<Table> ReadRuleTable(const std::string& path, const TableForm& form, size_t needed,
-                                    Remarks* remarks);
+absl::StatusOr<Table> ReadPolicyTable(const std::string& path, const TableForm& form, size_t needed,
+                                      Remarks* remarks);
 
 // Is the next cell only the decimals of the number before it, as in -2,5?
 bool IsSplitNumber(const Table& table, const std::string& next_cell);
@@ -134,16 +134,16 @@ absl::StatusOr<std::vector<std::string>> ParseStages(const Catalog& catalog,
                                                      const std::string& text);
 
 // Reads the optional column "files".
-absl::Status ParseFiles(const Table& table, const TableRow& row, Rule* rule);
+absl::Status ParseFiles(const Table& table, const TableRow& row, PolicyRow* rule);
 
 // Adds a rule for each stage that the row names, or one rule if it is about the whole semester.
-void AddRules(Rule rule, std::vector<Rule>* rules);
+void AddPolicyRows(PolicyRow rule, std::vector<PolicyRow>* rules);
 
 // Returns the course's rules, and then those of the tables in `out_dir` that are there. An error
 // names the row and the way out.
-absl::StatusOr<std::vector<Rule>> ReadRules(const Catalog& catalog, const std::string& out_dir,
-                                            Remarks* remarks);
+absl::StatusOr<std::vector<PolicyRow>> ReadPolicyRows(const Catalog& catalog,
+                                                      const std::string& out_dir, Remarks* remarks);
 
 }  // namespace grading
 
-#endif  // RAFTLAB_GRADING_GRADEBOOK_RULES_H_
+#endif  // RAFTLAB_GRADING_GRADEBOOK_POLICY_ROWS_H_

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "grading/gradebook/rule_owners.h"
+#include "grading/gradebook/row_owners.h"
 
 #include <map>
 #include <numeric>
@@ -38,9 +38,9 @@ class OwnerFinder {
     }
   }
 
-  Persons Find(Rule* rule) {
+  Persons Find(PolicyRow* rule) {
     if (rule->who.empty()) return Everybody(*rule);
-    rule->scope = Rule::Scope::kStudents;
+    rule->scope = PolicyRow::Scope::kStudents;
     if (Persons senders = BySubmission(rule); !senders.empty()) return senders;
     Persons found = people_.FindWord(rule->who);
     if (found.size() == 1) return found;
@@ -66,7 +66,7 @@ class OwnerFinder {
     return found == lines.end() ? std::nullopt : std::optional(found->second);
   }
 
-  Persons Everybody(const Rule& rule) {
+  Persons Everybody(const PolicyRow& rule) {
     if (rule.is_adjustment()) {
       remarks_->push_back(PrintedOnce(rule.RemarkOnIt(
           absl::StrCat(rule.place, " names nobody, so it applies to everybody who has submitted ",
@@ -77,14 +77,14 @@ class OwnerFinder {
     return all;
   }
 
-  Persons Nobody(Rule::Unmatched unmatched, Rule* rule) {
+  Persons Nobody(PolicyRow::Unmatched unmatched, PolicyRow* rule) {
     remarks_->push_back(
         rule->RemarkOnIt(absl::StrCat(rule->place, " is not used, because ", unmatched.why)));
     rule->unmatched = std::move(unmatched);
     return {};
   }
 
-  Persons BySubmission(Rule* rule) const {
+  Persons BySubmission(PolicyRow* rule) const {
     Persons persons = TeamInStage(people_, rule->who, rule->stage);
     if (persons.empty()) return persons;
     std::optional<size_t> one = LineIn(lines_, rule->who);
@@ -105,9 +105,9 @@ class OwnerFinder {
   }
 
   // `one` is the student whom the name can mean alone.
-  void QuestionName(size_t one, const char* applies_to, Rule* rule) const {
+  void QuestionName(size_t one, const char* applies_to, PolicyRow* rule) const {
     // A review and the time of a hand-in are about the files, which all members share.
-    if (rule->kind == Rule::Kind::kAccept || rule->kind == Rule::Kind::kHandedIn) return;
+    if (rule->kind == PolicyRow::Kind::kAccept || rule->kind == PolicyRow::Kind::kHandedIn) return;
     const auto sentence = [&](const std::string& name, const std::string& identifier) {
       return absl::StrCat(rule->place, " names both one student and a submission, and applies to ",
                           applies_to, ". Write ", identifier,
@@ -118,13 +118,13 @@ class OwnerFinder {
     rule->names_one_alone = false;
   }
 
-  Persons Section(const std::string& section, Rule* rule) {
+  Persons Section(const std::string& section, PolicyRow* rule) {
     if (!rule->is_about_lateness()) {
       return Nobody(
           {"a section can have only its own dates and late policy.", people_.InSection(section)},
           rule);
     }
-    rule->scope = Rule::Scope::kSection;
+    rule->scope = PolicyRow::Scope::kSection;
     Persons members = people_.InSection(section);
     if (!members.empty()) return members;
     std::set<std::string> known;
@@ -137,8 +137,8 @@ class OwnerFinder {
         rule);
   }
 
-  Rule::Unmatched UnknownName(const std::string& who) {
-    Rule::Unmatched unmatched = {absl::StrCat("it names ", who, ", who has no grade")};
+  PolicyRow::Unmatched UnknownName(const std::string& who) {
+    PolicyRow::Unmatched unmatched = {absl::StrCat("it names ", who, ", who has no grade")};
     std::vector<std::string> similar;
     const bool gets_hint = ++unknown_names_ <= kMostHints;
     for (size_t i = 0; gets_hint && i < named_.size(); ++i) {
@@ -172,16 +172,17 @@ std::vector<size_t> TeamInStage(const People& people, const std::string& submiss
   return of_stage.empty() ? people.SendersOf(submission) : of_stage;
 }
 
-std::vector<std::vector<const Rule*>> RulesOfPeople(const People& people,
-                                                    const std::vector<NamedPerson>& named,
-                                                    std::vector<Rule>* rules, Remarks* remarks) {
+std::vector<std::vector<const PolicyRow*>> PolicyRowsOfPeople(const People& people,
+                                                              const std::vector<NamedPerson>& named,
+                                                              std::vector<PolicyRow>* rules,
+                                                              Remarks* remarks) {
   OwnerFinder finder(people, named, remarks);
-  std::vector<std::vector<const Rule*>> of_people(named.size());
-  for (Rule& rule : *rules) {
+  std::vector<std::vector<const PolicyRow*>> of_people(named.size());
+  for (PolicyRow& rule : *rules) {
     rule.names_one_alone = true;
     const std::vector<size_t> persons = finder.Find(&rule);
     rule.reach = persons.size();
-    rule.names_one_alone &= rule.scope == Rule::Scope::kStudents && rule.reach == 1;
+    rule.names_one_alone &= rule.scope == PolicyRow::Scope::kStudents && rule.reach == 1;
     for (const size_t person : persons) of_people[person].push_back(&rule);
   }
   return of_people;

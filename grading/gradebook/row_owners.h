@@ -2,14 +2,14 @@
 //
 // Finds the student that each rule names.
 
-#ifndef RAFTLAB_GRADING_GRADEBOOK_RULE_OWNERS_H_
-#define RAFTLAB_GRADING_GRADEBOOK_RULE_OWNERS_H_
+#ifndef RAFTLAB_GRADING_GRADEBOOK_ROW_OWNERS_H_
+#define RAFTLAB_GRADING_GRADEBOOK_ROW_OWNERS_H_
 
 #include <string>
 #include <vector>
 
 #include "grading/gradebook/names.h"
-#include "grading/gradebook/rules.h"
+#include "grading/gradebook/policy_rows.h"
 #include "grading/students/people.h"
 
 namespace grading {
@@ -21,12 +21,13 @@ std::vector<size_t> TeamInStage(const People& people, const std::string& submiss
 
 // Returns the rules of each person, with those for everybody, in the order of their rows. The name
 // of a team's submission stands for all its members, and so does "all of NAME". A row that names
-// nobody, or several different students, gets a remark and Rule::unmatched. Each rule learns its scope and its reach, and
+// nobody, or several different students, gets a remark and PolicyRow::unmatched. Each rule learns its scope and its reach, and
 // whether its name can be read in two ways.
-std::vector<std::vector<const Rule*>> RulesOfPeople(const People& people,
-                                                    const std::vector<NamedPerson>& named,
-                                                    std::vector<Rule>* rules, Remarks* remarks);
+std::vector<std::vector<const PolicyRow*>> PolicyRowsOfPeople(const People& people,
+                                                              const std::vector<NamedPerson>& named,
+                                                              std::vector<PolicyRow>* rules,
+                                                              Remarks* remarks);
 
 }  // namespace grading
 
-#endif  // RAFTLAB_GRADING_GRADEBOOK_RULE_OWNERS_H_
+#endif  // RAFTLAB_GRADING_GRADEBOOK_ROW_OWNERS_H_
