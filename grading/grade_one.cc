@@ -101,14 +101,14 @@ bool MayEndBetter(const StoredResult& result) {
   return !build.ok && (build.was_stopped || BlamesTheMachine(build.output));
 }
 
-// Equal plans have the same kinds of doubts in the same order, but today's upload may have other details.
-void UpdateDoubts(const StoredResult& today, StoredResult* kept) {
+// Equal plans have the same kinds of review flags in the same order, but today's upload may have other details.
+void UpdateReviewFlags(const StoredResult& today, StoredResult* kept) {
   auto next = kept->findings.begin();
-  for (const Finding& doubt : today.findings) {
-    if (!RequiresReview(doubt)) continue;
+  for (const Finding& flag : today.findings) {
+    if (!RequiresReview(flag)) continue;
     next = std::find_if(next, kept->findings.end(), RequiresReview);
     if (next == kept->findings.end()) return;
-    if (next->kind == doubt.kind) next->text = doubt.text;
+    if (next->kind == flag.kind) next->text = flag.text;
     ++next;
   }
 }
@@ -123,7 +123,7 @@ bool Reuse(const std::vector<StoredResult>& runs, const std::vector<Test>& tests
   });
   if (same == runs.end()) return false;
   StoredResult kept = *same;
-  UpdateDoubts(*result, &kept);
+  UpdateReviewFlags(*result, &kept);
   if (kept.findings != same->findings) kept.run = 0;  // a stored run never changes
   kept.receipts = result->receipts;
   kept.source = result->source;

@@ -50,7 +50,7 @@ absl::StatusOr<StoredResult> Reopened(const GradingPlan& plan, const Stage& stag
   return result;
 }
 
-// The digests of today's plan that a stored run of this version may have. A digest covers the doubts of the intake.
+// The digests of today's plan that a stored run of this version may have. A digest covers the review flags of the intake.
 // Those of the linker follow them among the findings, and nothing shows where they begin.
 absl::StatusOr<std::set<std::string>> EqualPlans(const GradingPlan& plan, const Site& site,
                                                  StoredResult reopened) {

@@ -125,7 +125,7 @@ absl::Status PlanRuns(const GradingPlan& plan, const Site& site, StoredResult* r
                                   absl::StrJoin(seeds, " "));
   if (result->score.way != Way::kStrict) absl::StrAppend(&runs, "\n", WayName(result->score.way));
   if (result->races == "rule") absl::StrAppend(&runs, "\nraces");
-  // The same files are graded anew when a doubt about them has come or gone.
+  // The same files are graded anew when a review flag about them has come or gone.
   for (const Finding& finding : result->findings) {
     if (RequiresReview(finding))
       absl::StrAppend(&runs, "\n", finding.kind, " ", std::string(SeverityName(finding.severity)));

@@ -76,7 +76,7 @@ Notice OtherResultsCount(const PolicyRow& rule, const Basis& then, const Basis& 
           ? absl::StrCat(" was written when other tests of ", rule.stage, " lost points. ")
           : absl::StrCat(" was written when the tests gave ", Number(then.points), " points in ",
                          rule.stage, ", and now they give ", Number(now.points), ". ");
-  // An "ok" changes no points. It only stops covering the doubts, which then ask for a look.
+  // An "ok" changes no points. It only stops covering the review flags, which then ask for a look.
   if (rule.kind == Kind::kAccept) {
     return {
         .kind = "old-review",
@@ -194,11 +194,11 @@ void CheckAdjustments(const StudentFacts& facts, StudentGrade* grade, ClassCount
 
 void Settle(StudentGrade* grade, Ledger* ledger) {
   for (StageGrade& stage : grade->stages) {
-    std::vector<Doubt> doubts;
+    std::vector<ReviewFlag> doubts;
     for (const Notice& it : stage.notices) {
       if (RequiresReview({it.severity, it.kind})) doubts.push_back({it.kind, it.facts});
     }
-    const bool has_unclear_row = std::ranges::count(doubts, kUnclearRow, &Doubt::kind) > 0;
+    const bool has_unclear_row = std::ranges::count(doubts, kUnclearRow, &ReviewFlag::kind) > 0;
     for (const PolicyRow* review : stage.reviews) {
       const bool covers = !stage.version || ledger->Covers(*review, stage.result()->digest, doubts);
       // A "set" may itself be the unclear row, so only an "ok" can accept such a row.

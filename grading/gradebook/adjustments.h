@@ -21,7 +21,7 @@ void CheckWrittenTimes(const std::vector<Choice>& choices, const StudentFacts& f
 // The cells have applied the adjustments (cell_points.h). A row that no longer fits still changes the points, but the grade needs review.
 void CheckAdjustments(const StudentFacts& facts, StudentGrade* grade, ClassCount* count);
 
-// Settles each stage whose doubts are all covered by one review.
+// Settles each stage whose review flags are all covered by one review.
 // REQUIRES: the grade has all its notices, also those about the whole class.
 void Settle(StudentGrade* grade, Ledger* ledger);
 

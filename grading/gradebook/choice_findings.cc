@@ -243,7 +243,7 @@ std::vector<Notice> ExplainChoice(const std::vector<Attempt>& all, const std::ve
                                   const Rated& chosen, const Due& due,
                                   const LatePolicyOfStudent& terms) {
   std::vector<Notice> notices;
-  for (const Finding& doubt : chosen.receipt.doubts) notices.push_back(NoticeOfRepository(doubt));
+  for (const Finding& flag : chosen.receipt.doubts) notices.push_back(NoticeOfRepository(flag));
   ExplainVersions(graded, chosen, *terms.assignments, &notices);
   if (const auto notice = ExplainTime(chosen, due.deadline)) notices.push_back(*notice);
   if (const auto notice = ExplainRebase(all, chosen, due)) notices.push_back(*notice);

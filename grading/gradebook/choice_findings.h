@@ -25,11 +25,11 @@ std::vector<Notice> ExplainChoice(const std::vector<Attempt>& all, const std::ve
                                   const Rated& chosen, const Due& due,
                                   const LatePolicyOfStudent& terms);
 
-// Points are comparable only under the same tests. Adds a doubt if the two attempts had different
+// Points are comparable only under the same tests. Adds a review flag if the two attempts had different
 // tests, and the newer tests could change the grade.
 void QuestionComparison(const Rated& rival, const Rated& chosen, std::vector<Notice>* notices);
 
-// The doubt about a commit that might count.
+// The review flag about a commit that might count.
 Notice UngradedCommit(const Rated& commit);
 
 Change LateChange(const Rated& attempt);

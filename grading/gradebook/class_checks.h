@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Doubts and remarks that only the whole class can show.
+// Review flags and remarks that only the whole class can show.
 
 #ifndef RAFTLAB_GRADING_GRADEBOOK_CLASS_CHECKS_H_
 #define RAFTLAB_GRADING_GRADEBOOK_CLASS_CHECKS_H_

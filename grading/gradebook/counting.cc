@@ -263,8 +263,8 @@ StudentGrade CountStudent(StudentFacts facts, ClassCount* count) {
   for (const Choice& choice : choices) {
     grade.stages.push_back(GradeOf(choice));
     QuestionLateness(facts.results, terms, &grade.stages.back());
-    if (const auto doubt = QuestionAssignment(choice, submitted, count->assignments))
-      grade.stages.back().notices.push_back(*doubt);
+    if (const auto flag = QuestionAssignment(choice, submitted, count->assignments))
+      grade.stages.back().notices.push_back(*flag);
     count->commits.insert(choice.commits.begin(), choice.commits.end());
   }
 

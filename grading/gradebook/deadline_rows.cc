@@ -46,7 +46,7 @@ absl::Status ParseDeadline(const Catalog& catalog, const std::string& what,
     // A spreadsheet saves 10% as 0.1.
     const bool is_fraction = rule->number > 0 && rule->number < 1 && !value.ends_with('%');
     if (rule->kind == PolicyRow::Kind::kPercentADay && is_fraction) {
-      rule->doubt_if_late =
+      rule->flag_if_late =
           absl::StrCat(rule->place, " makes a late day cost only ", rule->number,
                        "% of the points. Write ", 100 * rule->number, "% or ", rule->number, "%.");
     }
@@ -80,8 +80,8 @@ absl::Status ParseDeadline(const Catalog& catalog, const std::string& what,
   // A spreadsheet adds 00:00 to a date.
   if (rule->is_about_lateness() &&
       absl::FormatTime("%H:%M", absl::FromUnixSeconds(rule->time), time.zone) == "00:00") {
-    rule->doubt_if_late = absl::StrCat(rule->place, ": 00:00 is the beginning of that day. Write ",
-                                       "23:59 for its end, or for the end of the day before.");
+    rule->flag_if_late = absl::StrCat(rule->place, ": 00:00 is the beginning of that day. Write ",
+                                      "23:59 for its end, or for the end of the day before.");
   }
   return absl::OkStatus();
 }

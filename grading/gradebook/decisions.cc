@@ -67,23 +67,23 @@ double Ledger::MaximumFor(const PolicyRow& rule, double seen) {
 }
 
 bool Ledger::Covers(const PolicyRow& rule, const std::string& digest,
-                    const std::vector<Doubt>& doubts) {
+                    const std::vector<ReviewFlag>& doubts) {
   const auto& reviews = Stored(rule).reviews;
-  std::vector<Doubt> reviewed = reviews.contains(digest) ? reviews.at(digest) : doubts;
+  std::vector<ReviewFlag> reviewed = reviews.contains(digest) ? reviews.at(digest) : doubts;
   // The members of a team share the row and the files, so each one adds to the same review.
-  std::vector<Doubt>& recorded = all_[rule.Key()].reviews[digest];
-  std::erase_if(recorded, [](const Doubt& it) { return it.facts == kUnknownFacts; });
+  std::vector<ReviewFlag>& recorded = all_[rule.Key()].reviews[digest];
+  std::erase_if(recorded, [](const ReviewFlag& it) { return it.facts == kUnknownFacts; });
   bool covers_all = true;
-  for (const Doubt& doubt : doubts) {
-    if (std::ranges::count(reviewed, doubt) == 0) {
-      const auto unknown = std::ranges::find(reviewed, Doubt{doubt.kind, kUnknownFacts});
+  for (const ReviewFlag& flag : doubts) {
+    if (std::ranges::count(reviewed, flag) == 0) {
+      const auto unknown = std::ranges::find(reviewed, ReviewFlag{flag.kind, kUnknownFacts});
       if (unknown == reviewed.end()) {
         covers_all = false;
         continue;
       }
-      *unknown = doubt;
+      *unknown = flag;
     }
-    if (std::ranges::count(recorded, doubt) == 0) recorded.push_back(doubt);
+    if (std::ranges::count(recorded, flag) == 0) recorded.push_back(flag);
   }
   return covers_all;
 }

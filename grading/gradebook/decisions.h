@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // A row of adjustments.csv, or a row "handed in", is a person's decision. It was made for certain
-// files, for a certain outcome of the tests, and for certain doubts. The folder of the grades keeps
+// files, for a certain outcome of the tests, and for certain review flags. The folder of the grades keeps
 // these facts, so that a grade needs a look when one of them has changed.
 
 #ifndef RAFTLAB_GRADING_GRADEBOOK_DECISIONS_H_
@@ -29,20 +29,21 @@ struct Basis {
 Basis BasisOf(const StageScore& score);
 
 // The identity of a notice that asks for a look (student_grade.h).
-struct Doubt {
+struct ReviewFlag {
   std::string kind;
   std::string facts;
 
-  bool operator==(const Doubt&) const = default;
+  bool operator==(const ReviewFlag&) const = default;
 };
 
-// In a stored review, these facts fit one doubt of the kind. The next count stores that doubt's facts.
+// In a stored review, these facts fit one flag of the kind. The next count stores that flag's facts.
 inline constexpr char kUnknownFacts[] = "?";
 
 struct Decision {
-  std::set<std::string> files;                        // as in PolicyRow::files
-  std::map<std::string, Basis> bases;                 // by "SUBMISSION DIGEST", or "part maximum"
-  std::map<std::string, std::vector<Doubt>> reviews;  // of an "ok" or a "set", by the files' digest
+  std::set<std::string> files;         // as in PolicyRow::files
+  std::map<std::string, Basis> bases;  // by "SUBMISSION DIGEST", or "part maximum"
+  std::map<std::string, std::vector<ReviewFlag>>
+      reviews;  // of an "ok" or a "set", by the files' digest
 };
 using Decisions = std::map<std::string, Decision>;  // by PolicyRow::Key()
 
@@ -68,8 +69,9 @@ class Ledger {
   // The points that a mark's part had when the row was written. A new row gets `seen`.
   double MaximumFor(const PolicyRow& rule, double seen);
 
-  // Has the row reviewed all of these doubts? A new row reviews those that are there now.
-  bool Covers(const PolicyRow& rule, const std::string& digest, const std::vector<Doubt>& doubts);
+  // Has the row reviewed all of these review flags? A new row reviews those that are there now.
+  bool Covers(const PolicyRow& rule, const std::string& digest,
+              const std::vector<ReviewFlag>& doubts);
 
   // The stored decisions, and the new ones.
   const Decisions& all() const { return all_; }

@@ -11,7 +11,7 @@
 namespace grading {
 
 BOOST_DESCRIBE_STRUCT(Basis, (), (points, failed, open))
-BOOST_DESCRIBE_STRUCT(Doubt, (), (kind, facts))
+BOOST_DESCRIBE_STRUCT(ReviewFlag, (), (kind, facts))
 
 namespace {
 
@@ -23,7 +23,7 @@ BOOST_DESCRIBE_STRUCT(StoredBasis, (), (version, basis))
 
 struct StoredReview {
   std::string files;
-  std::vector<Doubt> doubts;
+  std::vector<ReviewFlag> doubts;
 };
 BOOST_DESCRIBE_STRUCT(StoredReview, (), (files, doubts))
 

@@ -124,9 +124,9 @@ class WorkMarker {
   void Apply(MarkRows rows) {
     for (const MarkRow* row : rows) {
       if (row->rule.files.empty()) count_.ledger.RecordFiles(row->rule, work_.files);
-      for (const PolicyRow::Unclear& doubt : row->rule.unclear) {
-        count_.remarks.insert(PrintedOnce(row->rule.RemarkOnIt(doubt.remark)));
-        AskForALook(kUnclearRow, row->rule.Key(), doubt.text);
+      for (const PolicyRow::Unclear& flag : row->rule.unclear) {
+        count_.remarks.insert(PrintedOnce(row->rule.RemarkOnIt(flag.remark)));
+        AskForALook(kUnclearRow, row->rule.Key(), flag.text);
       }
     }
     for (HandMark& mark : work_.marks) {

@@ -72,11 +72,11 @@ void QuestionLateness(const std::vector<StoredResult>& results, const LatePolicy
                  "day,,10\" to deadlines.csv, or write 0 to make late days free.",
              stage);
   }
-  for (const auto& [about, doubt] : terms.doubts) {
+  for (const auto& [about, flag] : terms.doubts) {
     const bool decides =
         about.second.empty() ? pays_for_days : about.second == name && stage->has_late_work;
-    if (decides && !doubt.empty())
-      Question(kUnclearRow, absl::StrCat("late ", version.late_days), doubt, stage);
+    if (decides && !flag.empty())
+      Question(kUnclearRow, absl::StrCat("late ", version.late_days), flag, stage);
   }
 }
 

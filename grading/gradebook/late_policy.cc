@@ -76,7 +76,7 @@ LatePolicyOfStudent TermsOf(const std::vector<const PolicyRow*>& rules,
   }
   for (const auto& [key, rule] : last) {
     const std::string& stage = std::get<std::string>(key);
-    terms.doubts[{rule->kind, stage}] = rule->doubt_if_late;
+    terms.doubts[{rule->kind, stage}] = rule->flag_if_late;
     terms.has_percent_a_day |= rule->kind == Kind::kPercentADay;
     if (rule->kind == Kind::kLastDay) {
       terms.last_days[stage] = rule->time;

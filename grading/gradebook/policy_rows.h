@@ -77,7 +77,7 @@ struct PolicyRow {
   bool admits_files =
       false;  // "ok DIGEST": these files may count, although they resemble our solution
   std::vector<Unclear> unclear;
-  std::string doubt_if_late;  // the same, for a row that can be wrong only for late work
+  std::string flag_if_late;  // the same, for a row that can be wrong only for late work
   // PolicyRowsOfPeople() sets these.
   Scope scope = Scope::kClass;
   size_t reach = 0;  // the number of students that it applies to

@@ -325,7 +325,7 @@ Semester CountInOrder(FreeDaysOrder kept, const Catalog& catalog, const Semester
     return facts;
   };
 
-  // Each grade alone, and then the doubts that only the class shows. The reviews must see them all.
+  // Each grade alone, and then the review flags that only the class shows. The reviews must see them all.
   std::vector<StudentGrade> grades = CountPeople(people, named, facts_of, &count, &semester);
   MarkByHand(marks, people, &grades, &count);
   QuestionUnmatchedRows(count.unmatched_rows, !reports.roster.students.empty(), &grades);

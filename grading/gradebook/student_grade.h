@@ -45,7 +45,7 @@ struct StageGrade {
   std::vector<const PolicyRow*>
       reviews;                 // the rows "ok" and "set" that were written for this result
   bool has_late_work = false;  // also if another version counts
-  bool is_settled = false;     // a person has reviewed all its doubts
+  bool is_settled = false;     // a person has reviewed all its review flags
 
   const std::string& name() const { return score.stage.name; }
   // The result that counts, or null.

@@ -10,7 +10,7 @@
 namespace grading {
 namespace {
 
-// Adds the doubt to the stage, or with "" to all stages of the student.
+// Adds the flag to the stage, or with "" to all stages of the student.
 void AddUnclearRow(const std::string& stage, const std::string& facts, const std::string& text,
                    StudentGrade* grade) {
   const Notice notice = {Finding::Severity::kWarning, kUnclearRow, facts, text};
@@ -73,9 +73,9 @@ void QuestionRows(const std::vector<const PolicyRow*>& rules, StudentGrade* grad
                   std::set<Remark>* remarks) {
   std::vector<const PolicyRow*> before;  // the rows of adjustments.csv so far
   for (const PolicyRow* rule : rules) {
-    for (const PolicyRow::Unclear& doubt : rule->unclear) {
-      remarks->insert(PrintedOnce(rule->RemarkOnIt(doubt.remark)));
-      AddUnclearRow(rule->stage, rule->Key(), doubt.text, grade);
+    for (const PolicyRow::Unclear& flag : rule->unclear) {
+      remarks->insert(PrintedOnce(rule->RemarkOnIt(flag.remark)));
+      AddUnclearRow(rule->stage, rule->Key(), flag.text, grade);
     }
     if (!rule->changes_points() && rule->kind != PolicyRow::Kind::kExcuse) continue;
     for (const PolicyRow* earlier : before) {

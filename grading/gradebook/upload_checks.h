@@ -27,7 +27,7 @@ std::string IdOfUpload(const StoredResult& result, const Receipt& receipt);
 std::vector<PlatformUpload> UploadsIn(const std::vector<StoredResult>& results,
                                       const Assignments& assignments);
 
-// Returns a doubt if `./lab submit` has packed the chosen upload for another assignment, or if `uploads` has
+// Returns a review flag if `./lab submit` has packed the chosen upload for another assignment, or if `uploads` has
 // it under another one. A stage may always be graded along with a later one.
 std::optional<Notice> QuestionAssignment(const Choice& choice,
                                          const std::vector<PlatformUpload>& uploads,

@@ -73,7 +73,7 @@ void UpgradeArrival(int format, Document& arrival) {
   if (format < 8) AddNewFields<OldReceipt>({"stages"}, arrival);
   if (format < 9) AddNewFields<OldReceipt>({"documents"}, arrival);
   if (format < 11) AddNewFields<OldReceipt>({"packed_for", "withdrawn"}, arrival);
-  for (Document* doubt : ListAt(arrival, "doubts")) UpgradeFinding(format, *doubt);
+  for (Document* flag : ListAt(arrival, "doubts")) UpgradeFinding(format, *flag);
 }
 
 void UpgradeOrigin(int format, Document& origin) {

@@ -13,7 +13,7 @@ namespace grading {
 namespace {
 
 // `row` is the key of a rule, and `files` are its files. Or `row` is "KEY decides about DIGEST", and
-// `files` are the sentences of the doubts that the rule has reviewed.
+// `files` are the sentences of the review flags that the rule has reviewed.
 struct FirstEntry {
   std::string row;
   std::vector<std::string> files;
@@ -25,11 +25,11 @@ struct FirstDocument {
 };
 BOOST_DESCRIBE_STRUCT(FirstDocument, (), (decisions))
 
-// The doubts that a review has covered in these reports. The doubts about the whole class were never
+// The review flags that a review has covered in these reports. The review flags about the whole class were never
 // stored, but a settled stage shows that they were covered too.
-std::vector<Doubt> ReviewedIn(const std::map<std::string, Grade>& reports, const std::string& stage,
-                              const std::string& digest,
-                              const std::vector<std::string>& sentences) {
+std::vector<ReviewFlag> ReviewedIn(const std::map<std::string, Grade>& reports,
+                                   const std::string& stage, const std::string& digest,
+                                   const std::vector<std::string>& sentences) {
   // By sentence, because the members of a team share most of them.
   std::map<std::string, std::string> kinds;
   for (const auto& [name, report] : reports) {
@@ -41,7 +41,7 @@ std::vector<Doubt> ReviewedIn(const std::map<std::string, Grade>& reports, const
       if (is_reviewed && RequiresReview(finding)) kinds[finding.text] = finding.kind;
     }
   }
-  std::vector<Doubt> doubts;
+  std::vector<ReviewFlag> doubts;
   for (const auto& [sentence, kind] : kinds) doubts.push_back({kind, kUnknownFacts});
   return doubts;
 }

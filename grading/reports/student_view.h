@@ -23,7 +23,7 @@ class StudentView {
  public:
   explicit StudentView(const Grade& whole, const ViewOptions& options = {});
 
-  // It has only the public findings, so a private doubt does not show in its status either. All hidden
+  // It has only the public findings, so a private flag does not show in its status either. All hidden
   // tests of a stage are one line, whose title has the rules that were violated in them. A missing stage
   // is in the sheet, with 0 points and no tests.
   const Grade& grade() const { return grade_; }

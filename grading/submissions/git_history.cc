@@ -33,8 +33,8 @@ class History {
     if (!choice.branch.empty()) ReadBranch(LastOf(choice.branch));
     if (found_.history.empty()) {
       if (!(choice.tag + choice.branch).empty()) {
-        Doubt("other-branch",
-              absl::StrCat("The repository has no ", found_.ref, ", so HEAD was taken."));
+        ReviewFlag("other-branch",
+                   absl::StrCat("The repository has no ", found_.ref, ", so HEAD was taken."));
       }
       found_.ref = "HEAD";
       const std::string head = FindHead();
@@ -75,9 +75,10 @@ class History {
               "refs/heads", "refs/remotes"},
              2);
     if (branches.empty()) return "HEAD";
-    Doubt("other-branch",
-          absl::StrCat("HEAD names a branch that does not exist, so the newest branch was taken: ",
-                       Quoted(branches[0][1]), "."));
+    ReviewFlag(
+        "other-branch",
+        absl::StrCat("HEAD names a branch that does not exist, so the newest branch was taken: ",
+                     Quoted(branches[0][1]), "."));
     return branches[0][0];
   }
 
@@ -104,9 +105,9 @@ class History {
     const auto shallow = git_.Run({"rev-parse", "--is-shallow-repository"}, kLargestList);
     status_.Update(shallow.status());
     if (!shallow.ok() || !shallow->output.starts_with("true")) return;
-    Doubt("doubtful-date",
-          "The repository is a shallow clone, so an on-time commit may be missing. Clone it "
-          "without --depth.");
+    ReviewFlag("doubtful-date",
+               "The repository is a shallow clone, so an on-time commit may be missing. Clone it "
+               "without --depth.");
   }
 
   // A line has a commit, its two dates, and its parents, whose lines come before it.
@@ -135,9 +136,9 @@ class History {
     }
     Sort(history, {}, &Commit::time);
     if (too_early.empty()) return;
-    Doubt("doubtful-date",
-          absl::StrCat("The commit ", too_early.substr(0, 12),
-                       " has an earlier date than its parent, so the parent's date is used."));
+    ReviewFlag("doubtful-date",
+               absl::StrCat("The commit ", too_early.substr(0, 12),
+                            " has an earlier date than its parent, so the parent's date is used."));
     found_.doubts.back().audience = Audience::kStudent;  // that date may cost late days
   }
 
@@ -154,11 +155,12 @@ class History {
   void LookForOtherWork(const std::string& head) {
     const Commit other = LastWork({"--branches", "--remotes", "^" + head});
     if (other.time == 0 || other.time < LastWork({head}).time) return;
-    Doubt("other-branch", absl::StrCat("The branch ", Quoted(other.id), " has newer work, dated ",
-                                       TimeText(other.time), ". It was not graded."));
+    ReviewFlag("other-branch",
+               absl::StrCat("The branch ", Quoted(other.id), " has newer work, dated ",
+                            TimeText(other.time), ". It was not graded."));
   }
 
-  void Doubt(const std::string& kind, const std::string& text) {
+  void ReviewFlag(const std::string& kind, const std::string& text) {
     found_.doubts.push_back({Finding::Severity::kWarning, kind, text});
   }
 

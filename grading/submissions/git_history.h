@@ -14,7 +14,7 @@
 namespace grading {
 
 // Returns the chosen commit with its time and number. Only the last commit has the history and the
-// doubts. If the branch or tag is missing, HEAD takes its place, with a doubt. The commit is empty if
+// review flags. If the branch or tag is missing, HEAD takes its place, with a review flag. The commit is empty if
 // git cannot read any. NotFound if `choice.commit` is not in the history.
 absl::StatusOr<ChosenCommit> FindCommit(const Git& git, const GitChoice& choice);
 

@@ -108,7 +108,7 @@ TEST_F(ArrivalsTest, AWrittenTimeStaysWithItsFiles) {
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=70"));
 }
 
-TEST_F(ArrivalsTest, AnOldOkDecidesNoNewDoubt) {
+TEST_F(ArrivalsTest, AnOldOkDecidesNoNewFlag) {
   Arrive("ada", 60, {.number = 1});
   Write("adjustments.csv", "submission,stage,points\nada,2A,ok\n");
   Count();

@@ -142,9 +142,9 @@ class GitIntake : public IntakeFixture {
     Bash(absl::StrCat("cd alice && echo ", text, " > raft/raft.cc && GIT_COMMITTER_DATE=2040-10-",
                       day, "T12:00:00Z git commit -qam work"));
   }
-  static std::vector<std::string> Doubts(const Submission& submission) {
+  static std::vector<std::string> ReviewFlags(const Submission& submission) {
     std::vector<std::string> texts;
-    for (const Finding& doubt : submission.git.doubts) texts.push_back(doubt.text);
+    for (const Finding& flag : submission.git.doubts) texts.push_back(flag.text);
     return texts;
   }
 };
@@ -154,8 +154,9 @@ TEST_F(GitIntake, TakesTheLastCommit) {
   EXPECT_THAT(Lines(taken), ElementsAre(HasSubstr("raft/messages.h is missing")));
   EXPECT_THAT(contents_, ElementsAre("source\n", "header\n"));
   Bash("echo edited > alice/raft/raft.cc");
-  EXPECT_THAT(Doubts(Take("alice")), ElementsAre("raft/raft.cc was changed after the last commit; "
-                                                 "the committed one was taken."));
+  EXPECT_THAT(ReviewFlags(Take("alice")),
+              ElementsAre("raft/raft.cc was changed after the last commit; "
+                          "the committed one was taken."));
   EXPECT_THAT(contents_, ElementsAre("source\n", "header\n"));
 }
 
@@ -171,26 +172,26 @@ TEST_F(GitIntake, TakesAnEarlierCommitATagOrABranch) {
   for (const char* path : {"alice", "a.bundle", "b"}) {
     const Submission head = Take(path);
     ASSERT_EQ(head.git.history.size(), 3U) << path;
-    EXPECT_THAT(Doubts(head), ElementsAre(HasSubstr("other\" has newer work")));
+    EXPECT_THAT(ReviewFlags(head), ElementsAre(HasSubstr("other\" has newer work")));
     Take(path, {.commit = head.git.history[0].id});
     EXPECT_EQ(contents_[0], "source\n");
     EXPECT_EQ(Take(path, {.tag = "submit/*"}).git.commit, head.git.history[1].id);
     EXPECT_EQ(contents_[0], "tagged\n");
-    EXPECT_THAT(Doubts(Take(path, {.branch = "other"})), IsEmpty());
+    EXPECT_THAT(ReviewFlags(Take(path, {.branch = "other"})), IsEmpty());
     EXPECT_EQ(contents_[0], "other\n");
   }
-  EXPECT_THAT(Doubts(Take("alice", {.tag = "none"})), Contains(HasSubstr("has no tag none")));
+  EXPECT_THAT(ReviewFlags(Take("alice", {.tag = "none"})), Contains(HasSubstr("has no tag none")));
 }
 
-TEST_F(GitIntake, DoubtsACutHistoryAndABackdatedCommit) {
+TEST_F(GitIntake, FlagsACutHistoryAndABackdatedCommit) {
   CommitOn(20, "late");
   CommitOn(10, "backdated");
   const Submission taken = Take("alice");
   EXPECT_EQ(taken.git.time, 2234347200) << "20 October";
-  EXPECT_THAT(Doubts(taken), ElementsAre(HasSubstr("an earlier date than its parent")));
+  EXPECT_THAT(ReviewFlags(taken), ElementsAre(HasSubstr("an earlier date than its parent")));
   EXPECT_EQ(taken.git.doubts.at(0).audience, Audience::kStudent) << "it explains late days";
   Bash("git clone -q --depth 1 file://$PWD/alice cut");
-  EXPECT_THAT(Doubts(Take("cut")), ElementsAre(HasSubstr("shallow clone")));
+  EXPECT_THAT(ReviewFlags(Take("cut")), ElementsAre(HasSubstr("shallow clone")));
 }
 
 TEST_F(GitIntake, ReadsBareRepositoriesAndBundles) {
