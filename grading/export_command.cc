@@ -292,7 +292,7 @@ std::vector<std::string> TasksOf(const ExportOptions& options, const Semester& s
   const Balance balance = BalanceOf(grades);
   if (!balance.strangers.empty()) tasks.push_back(StrangersNote(balance));
   // A gradebook names the cells that it holds back, and `marks` has just written the sheets.
-  if (balance.looks > 0 && !IsForGradebook(options)) tasks.push_back(ReviewNote(grades));
+  if (balance.reviews > 0 && !IsForGradebook(options)) tasks.push_back(ReviewNote(grades));
   if (!IsForGradebook(options) && options.format != "marks") {
     for (const OpenMarking& open : OpenMarkings(grades))
       tasks.push_back(OpenMarkingNote(open, CommandsOf(options)));

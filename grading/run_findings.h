@@ -15,7 +15,7 @@ namespace grading {
 void AddRemarks(const Results& results, std::vector<Finding>* findings);
 
 // Reports open points, and every framework fault: a submission may cause faults to avoid failures.
-// A stage that has lost most of its points after a refused system call needs a look.
+// A stage that has lost most of its points after a refused system call needs a review.
 void AddOpenPoints(const ScoreSheet& sheet, const Results& results, std::vector<Finding>* findings);
 
 // Limits the texts in a grade, because a submission may print any amount. Each test keeps only the

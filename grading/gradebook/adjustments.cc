@@ -76,7 +76,7 @@ Notice OtherResultsCount(const PolicyRow& rule, const Basis& then, const Basis& 
           ? absl::StrCat(" was written when other tests of ", rule.stage, " lost points. ")
           : absl::StrCat(" was written when the tests gave ", Number(then.points), " points in ",
                          rule.stage, ", and now they give ", Number(now.points), ". ");
-  // An "ok" changes no points. It only stops covering the review flags, which then ask for a look.
+  // An "ok" changes no points. It only stops covering the review flags, which then ask for a review.
   if (rule.kind == Kind::kAccept) {
     return {
         .kind = "old-review",

@@ -228,7 +228,7 @@ std::optional<Notice> QuestionLastDay(const Rated& closed, const Rated& chosen, 
                              "\" to deadlines.csv.")};
 }
 
-// With all points on time, other files could not earn more. So they need no look.
+// With all points on time, other files could not earn more. So they need no review.
 void DismissOtherFiles(std::vector<Notice>* notices) {
   const std::set<std::string> kinds = {kOtherBranch, kUncommitted, kUnbuiltCommit};
   for (Notice& it : *notices) {

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Explains the choice of an attempt (choice.h), and asks for a look if it may be wrong.
+// Explains the choice of an attempt (choice.h), and asks for a review if it may be wrong.
 
 #ifndef RAFTLAB_GRADING_GRADEBOOK_CHOICE_FINDINGS_H_
 #define RAFTLAB_GRADING_GRADEBOOK_CHOICE_FINDINGS_H_

@@ -14,12 +14,12 @@
 
 namespace grading {
 
-// Asks for a look at each grade that was made with other tests or seeds than the rest of the class.
+// Asks for a review at each grade that was made with other tests or seeds than the rest of the class.
 // Returns remarks about implausible results, missing times, and teams with several deadlines.
 Remarks CheckStage(const std::string& stage, const Assignments& assignments,
                    std::vector<StudentGrade>* grades);
 
-// Asks for a look at a grade whose submission fits several students.
+// Asks for a review at a grade whose submission fits several students.
 void MarkUnclearStudent(StudentGrade* grade);
 
 }  // namespace grading

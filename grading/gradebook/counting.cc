@@ -61,7 +61,7 @@ void CountTests(StoredResult* result, ClassCount* count) {
   for (const TestScore& old : before) {
     const auto now = std::ranges::find(score.tests, old.test, &TestScore::test);
     if (now == score.tests.end()) ForgetTest(old.test, result, count);
-    // Such a finding states the old weight. Points that are still open ask for a look by themselves.
+    // Such a finding states the old weight. Points that are still open ask for a review by themselves.
     if (now == score.tests.end() || now->weight != old.weight) {
       std::erase_if(result->findings, [](const Finding& it) { return it.kind == "open-points"; });
     }
@@ -203,7 +203,7 @@ const PossibleCell& CellOf(const std::vector<PossibleCell>& cells, const std::st
   return *std::ranges::find(cells, assignment, [](const auto& it) { return it.work.assignment; });
 }
 
-// A second extension often stands below the first. So two dates need a look only in the cells whose
+// A second extension often stands below the first. So two dates need a review only in the cells whose
 // points would differ without the row that holds.
 void QuestionRivalDates(const RivalRows& rivals, const StudentFacts& facts,
                         const std::vector<PossibleCell>& cells, StudentGrade* grade,

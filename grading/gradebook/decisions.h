@@ -2,7 +2,7 @@
 //
 // A row of adjustments.csv, or a row "handed in", is a person's decision. It was made for certain
 // files, for a certain outcome of the tests, and for certain review flags. The folder of the grades keeps
-// these facts, so that a grade needs a look when one of them has changed.
+// these facts, so that a grade needs a review when one of them has changed.
 
 #ifndef RAFTLAB_GRADING_GRADEBOOK_DECISIONS_H_
 #define RAFTLAB_GRADING_GRADEBOOK_DECISIONS_H_
@@ -28,7 +28,7 @@ struct Basis {
 };
 Basis BasisOf(const StageScore& score);
 
-// The identity of a notice that asks for a look (student_grade.h).
+// The identity of a notice that asks for a review (student_grade.h).
 struct ReviewFlag {
   std::string kind;
   std::string facts;

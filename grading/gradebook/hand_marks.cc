@@ -126,7 +126,7 @@ class WorkMarker {
       if (row->rule.files.empty()) count_.ledger.RecordFiles(row->rule, work_.files);
       for (const PolicyRow::Unclear& flag : row->rule.unclear) {
         count_.remarks.insert(PrintedOnce(row->rule.RemarkOnIt(flag.remark)));
-        AskForALook(kUnclearRow, row->rule.Key(), flag.text);
+        AskForReview(kUnclearRow, row->rule.Key(), flag.text);
       }
     }
     for (HandMark& mark : work_.marks) {
@@ -152,7 +152,7 @@ class WorkMarker {
   }
 
  private:
-  void AskForALook(const std::string& kind, const std::string& facts, const std::string& text) {
+  void AskForReview(const std::string& kind, const std::string& facts, const std::string& text) {
     stage_.notices.push_back({Finding::Severity::kWarning, kind, facts, text});
   }
 
@@ -184,11 +184,11 @@ class WorkMarker {
                                             " marks for ", mark->part, " in ", work_.assignment,
                                             ", so it is not marked yet. Keep one.");
       count_.remarks.insert(rows.front()->rule.RemarkOnIt(text));
-      return AskForALook(kUnclearRow, facts, text);
+      return AskForReview(kUnclearRow, facts, text);
     }
     for (const MarkRow* row : rows) CheckMaximum(*row, *mark);
     if (!mark->is_of_other_files) return;
-    AskForALook(
+    AskForReview(
         kOldDecision, facts,
         absl::StrCat("The mark for ", mark->part, " in ", places,
                      " was given for other files. Mark it again, or copy the row and write ",
@@ -201,10 +201,10 @@ class WorkMarker {
         Number(row.maximum ? *row.maximum : count_.ledger.MaximumFor(row.rule, mark.possible));
     const std::string now = Number(mark.possible);
     if (then == now) return;
-    AskForALook(kOldDecision, absl::StrCat(mark.part, " out of ", then, " and ", now),
-                absl::StrCat("The mark for ", mark.part, " in ", row.rule.place,
-                             " was given out of ", then, " points, but now counts out of ", now,
-                             ". Check it, and write ", now, " into the column \"maximum\"."));
+    AskForReview(kOldDecision, absl::StrCat(mark.part, " out of ", then, " and ", now),
+                 absl::StrCat("The mark for ", mark.part, " in ", row.rule.place,
+                              " was given out of ", then, " points, but now counts out of ", now,
+                              ". Check it, and write ", now, " into the column \"maximum\"."));
   }
 
   void AddComment(const MarkRow& row) {

@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Applies the rows of the graders' sheets (mark_sheets.h) to the students' work (marked_works.h). As an
-// adjustment, a row that was written for other files still counts, but the grade needs a look.
+// adjustment, a row that was written for other files still counts, but the grade needs a review.
 
 #ifndef RAFTLAB_GRADING_GRADEBOOK_HAND_MARKS_H_
 #define RAFTLAB_GRADING_GRADEBOOK_HAND_MARKS_H_

@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // A row keeps the meaning that it has always had. But if its author may have meant something else,
-// each grade that it touches needs a look, and a remark offers the clear forms.
+// each grade that it touches needs a review, and a remark offers the clear forms.
 
 #ifndef RAFTLAB_GRADING_GRADEBOOK_UNCLEAR_ROWS_H_
 #define RAFTLAB_GRADING_GRADEBOOK_UNCLEAR_ROWS_H_

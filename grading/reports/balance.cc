@@ -29,7 +29,7 @@ Balance BalanceOf(const ClassGrades& grades) {
       .in_roster = static_cast<int>(std::ranges::count(grades.grades, true, &Grade::in_roster))};
   std::vector<const Grade*> graded;
   for (const Grade& grade : grades.grades) {
-    if (NeedsReview(grade)) ++balance.looks;
+    if (NeedsReview(grade)) ++balance.reviews;
     if (!HasHandedIn(grade)) {
       if (grade.in_roster) ++balance.absent;
     } else if (grade.in_roster || balance.in_roster == 0) {

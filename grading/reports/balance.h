@@ -22,7 +22,7 @@ struct Balance {
   int graded = 0;
   int absent = 0;                      // they have handed in nothing
   std::vector<std::string> strangers;  // submissions without a student of the roster
-  int looks = 0;                       // grades that need a look
+  int reviews = 0;                     // grades that need a review
   // The graded students who have handed in nothing for a stage, if there are any.
   std::vector<std::pair<std::string, int>> absent_in_stage;
 
@@ -60,7 +60,7 @@ std::string ReviewNote(const ClassGrades& grades);
 // Empty if each submission has its student.
 std::string StrangersNote(const Balance& balance);
 
-// For the terminal: the reason for each look, and the balance.
+// For the terminal: the reason for each review, and the balance.
 std::string BalanceText(const ClassGrades& grades, const StaffCommands& commands);
 
 // Sentences about the submissions without a student, and about stages that some students lack.

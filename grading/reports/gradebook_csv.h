@@ -16,7 +16,7 @@
 namespace grading {
 
 // For any program: one row per student with status, stages, labs, total, findings and digest,
-// then the roster's facts about the student, and the stages that need a look. New columns go to the
+// then the roster's facts about the student, and the stages that need a review. New columns go to the
 // end, because scripts count the earlier ones: docs/formats.md lists them.
 std::string PlainCsv(const ClassGrades& grades);
 

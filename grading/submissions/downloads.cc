@@ -159,7 +159,7 @@ Download FromNames(const std::string& folder, const std::vector<std::string>& en
                &submissions[found->second.submission]);
     }
   }
-  // A student without any upload gets a grade that needs a look.
+  // A student without any upload gets a grade that needs a review.
   for (const auto& [entry, one] : named) {
     if (one.is_upload) continue;
     download.found.remarks.push_back(absl::StrCat(

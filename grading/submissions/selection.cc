@@ -66,7 +66,7 @@ class Selector {
   }
 
  private:
-  // A finding about a file of a later stage asks for no look yet.
+  // A finding about a file of a later stage asks for no review yet.
   void Add(Severity severity, const std::string& kind, const std::string& text,
            const EditableFile* file = nullptr) {
     Finding finding = {.severity = severity, .kind = kind, .text = text};

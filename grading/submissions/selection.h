@@ -6,7 +6,7 @@
 //
 // A copy of the skeleton is taken only if there is nothing else. Among other candidates, the folder
 // with most of the lab's files wins, and then the nearest name. If the losers have other code, the
-// finding "ambiguous" asks for a look. A file with a similar name and other functions is no
+// finding "ambiguous" asks for a review. A file with a similar name and other functions is no
 // candidate, but an added file (added_files.h).
 
 #ifndef RAFTLAB_GRADING_SUBMISSIONS_SELECTION_H_

@@ -82,7 +82,7 @@ absl::StatusOr<ChildReport> ListEntries(const std::string& path) {
 }
 
 // Writes the entry below `folder`. Returns the reason if that is not possible. A damaged file stays
-// empty, so that its student gets a grade that needs a look.
+// empty, so that its student gets a grade that needs a review.
 std::string Extract(archive* source, archive_entry* entry, const fs::path& folder) {
   const auto type = archive_entry_filetype(entry);
   const std::string given = PathOf(entry);

@@ -267,7 +267,7 @@ TEST_P(OrderTest, NothingAfterTheDeadlineLowersAPunctualGrade) {
 }
 
 TEST_P(OrderTest, ADecisionNeedsALookExactlyIfOtherFilesCount) {
-  int looks = 0, others = 0;
+  int reviews = 0, others = 0;
   for (unsigned seed = 41; seed <= 60 && !HasFailure(); ++seed) {
     SCOPED_TRACE(absl::StrCat("seed ", seed));
     MakeSemester(seed);

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Whatever was derived from a result is derived again when the tests change, or needs a look.
+// Whatever was derived from a result is derived again when the tests change, or needs a review.
 
 #include "grading/gradebook/decisions_document.h"
 #include "grading/reports/feedback.h"
