@@ -47,8 +47,8 @@ std::string RecordedKeyedSeeds(const StoredResult& result) {
 }
 
 std::string RecordedRaft(const StoredResult& result) { return result.raft; }
-std::string RecordedWay(const StoredResult& result) {
-  return std::string(WayName(result.score.way));
+std::string RecordedPolicy(const StoredResult& result) {
+  return std::string(ScoringPolicyName(result.score.way));
 }
 std::string RecordedStrategy(const StoredResult& result) {
   return result.judge == kUnknownJudge ? "" : result.runs.strategy;
@@ -91,9 +91,9 @@ absl::StatusOr<std::string> ChooseShared(const std::string& option, const std::s
       option, " ", other.first, ": grade them separately, or pass ", option, " to change one."));
 }
 
-absl::StatusOr<Way> ChooseWay(const std::string& asked, const Course& course,
-                              const std::string& stage, const Store& store) {
-  if (!asked.empty() && !ParseWay(asked)) {
+absl::StatusOr<ScoringPolicy> ChoosePolicy(const std::string& asked, const Course& course,
+                                           const std::string& stage, const Store& store) {
+  if (!asked.empty() && !ParseScoringPolicy(asked)) {
     return absl::InvalidArgumentError(
         absl::StrCat("--counting ", asked, ": the policies are by-share, by-mistake and strict."));
   }
@@ -101,9 +101,9 @@ absl::StatusOr<Way> ChooseWay(const std::string& asked, const Course& course,
     return absl::InvalidArgumentError(absl::StrCat("--counting ", asked, ": course.toml says ",
                                                    course.counting, ". Change it there."));
   }
-  const StoredResult* last = LastWith(RecordedWay, stage, store);
-  return ParseWay(asked.empty() ? course.counting : asked)
-      .value_or(last == nullptr ? Way::kByShare : last->score.way);
+  const StoredResult* last = LastWith(RecordedPolicy, stage, store);
+  return ParseScoringPolicy(asked.empty() ? course.counting : asked)
+      .value_or(last == nullptr ? ScoringPolicy::kByShare : last->score.way);
 }
 
 // `stages` are the graded ones that run on a Raft.
@@ -132,7 +132,7 @@ bool ChooseRaceIsRule(const Course& course, const std::string& stage, const Stor
   if (const StoredResult* last = LastWith(RecordedRaces, stage, store))
     return RecordedRaces(*last) == "rule";
   // The warning was the default of the releases that recorded no choice.
-  return LastWith(RecordedWay, stage, store) == nullptr;
+  return LastWith(RecordedPolicy, stage, store) == nullptr;
 }
 
 // ---- Seeds and keys. ----
@@ -297,7 +297,7 @@ absl::StatusOr<std::string> ChooseStages(const GradeOptions& options, const Stor
   ASSIGN_OR_RETURN(const std::vector<Stage> stages, LoadStages(site));
   std::vector<std::string> names;
   for (const Stage& stage : stages) {
-    if (!are_stored || LastWith(RecordedWay, stage.name, store) != nullptr)
+    if (!are_stored || LastWith(RecordedPolicy, stage.name, store) != nullptr)
       names.push_back(stage.name);
   }
   if (names.size() == 1 || (are_stored && !names.empty())) return absl::StrJoin(names, ",");
@@ -311,7 +311,7 @@ void NoteChoicesThatCount(Store* store) {
     store->settings.strategy = last->runs.strategy;
   Countings countings;
   for (const Counting& it : store->settings.countings) {
-    if (const StoredResult* last = LastWith(RecordedWay, it.stage, *store))
+    if (const StoredResult* last = LastWith(RecordedPolicy, it.stage, *store))
       countings.push_back({it.stage, last->score.way});
   }
   store->settings.countings = countings;
@@ -327,7 +327,8 @@ absl::StatusOr<Choices> MakeChoices(const GradeOptions& options, const Catalog& 
   std::vector<Stage> on_raft;
   for (const Stage& stage : catalog.stages) {
     if (!LabOf(all.labs, stage.program).manifest.builds_on.empty()) on_raft.push_back(stage);
-    ASSIGN_OR_RETURN(const Way way, ChooseWay(options.counting, all.course, stage.name, store));
+    ASSIGN_OR_RETURN(const ScoringPolicy way,
+                     ChoosePolicy(options.counting, all.course, stage.name, store));
     choices.countings.push_back({stage.name, way});
     if (!ChooseRaceIsRule(all.course, stage.name, store))
       choices.warned_stages.push_back(stage.name);

@@ -29,7 +29,7 @@ struct GradeOptions {
   CampaignOptions campaign;
   std::vector<std::string> submissions;
   std::string stages;    // "2A,2B"
-  std::string counting;  // one of kWayNames; empty: each stage keeps its way
+  std::string counting;  // one of kScoringPolicyNames; empty: each stage keeps its policy
   std::string raft;      // the Raft below the services: "own", "reference"
   std::string out;
   std::string key;     // path of the course key

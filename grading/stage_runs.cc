@@ -113,7 +113,7 @@ void BeginResult(const GradingPlan& plan, const Stage& stage, StoredResult* resu
   result->races = std::ranges::count(plan.warned_stages, stage.name) > 0 ? "warning" : "rule";
   result->build = {};
   result->runs = {.command = "grade", .strategy = plan.strategy};
-  result->score = {.stage = stage, .way = WayOf(plan.countings, stage.name)};
+  result->score = {.stage = stage, .way = ScoringPolicyOf(plan.countings, stage.name)};
 }
 
 absl::Status PlanRuns(const GradingPlan& plan, const Site& site, StoredResult* result) {
@@ -123,7 +123,8 @@ absl::Status PlanRuns(const GradingPlan& plan, const Site& site, StoredResult* r
   std::string runs = absl::StrCat(plan.compiler, "\n", CompilerOptions(), "\n",
                                   is_on_reference ? "reference\n" : "", plan.strategy, "\n",
                                   absl::StrJoin(seeds, " "));
-  if (result->score.way != Way::kStrict) absl::StrAppend(&runs, "\n", WayName(result->score.way));
+  if (result->score.way != ScoringPolicy::kStrict)
+    absl::StrAppend(&runs, "\n", ScoringPolicyName(result->score.way));
   if (result->races == "rule") absl::StrAppend(&runs, "\nraces");
   // The same files are graded anew when a review flag about them has come or gone.
   for (const Finding& finding : result->findings) {

@@ -45,7 +45,7 @@ std::string SeedsWord(const StoredResult& result) {
 }
 
 std::string OptionsWord(const StoredResult& result) {
-  return absl::StrCat(std::string(WayName(result.score.way)), " ", result.runs.strategy);
+  return absl::StrCat(std::string(ScoringPolicyName(result.score.way)), " ", result.runs.strategy);
 }
 
 // The most frequent word. Of two equally frequent ones, that of the later grading wins.

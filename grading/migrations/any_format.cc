@@ -55,10 +55,11 @@ void UpgradeFinding(int format, Document& finding) {
   finding["audience"] = std::string(kAudienceNames[static_cast<size_t>(audience)]);
 }
 
-void UpgradeWay(int format, Document& object) {
+void UpgradePolicy(int format, Document& object) {
   if (format < 6) object["is_strict"] = true;  // there was no other scoring policy
   if (format >= 7 || !object.contains("is_strict")) return;
-  object["way"] = WayName(object["is_strict"] == true ? Way::kStrict : Way::kByMistake);
+  object["way"] = ScoringPolicyName(object["is_strict"] == true ? ScoringPolicy::kStrict
+                                                                : ScoringPolicy::kByMistake);
   object.erase("is_strict");
 }
 
@@ -110,7 +111,7 @@ void UpgradeGrade(int format, Document& grade) {
   for (Document* score : ListAt(grade, "sheet", "stages")) {
     if (format < 6) AddNewFields<StageScore>({"deductions"}, *score);
     if (format < 9) AddNewFields<StageScore>({"occasions"}, *score);
-    UpgradeWay(format, *score);
+    UpgradePolicy(format, *score);
   }
 }
 
@@ -131,7 +132,7 @@ void UpgradeClass(int format, Document& grades) {
   if (format < 9) AddNewFields<ClassGrades>({"markings"}, grades);
   if (format < 11) AddNewFields<ClassGrades>({"course", "unprinted_remarks"}, grades);
   for (Document* grade : ListAt(grades, "grades")) UpgradeGrade(format, *grade);
-  for (Document* counting : ListAt(grades, "countings")) UpgradeWay(format, *counting);
+  for (Document* counting : ListAt(grades, "countings")) UpgradePolicy(format, *counting);
 }
 
 std::span<Grade> GradesInDocument(Grade& grade) { return {&grade, 1}; }

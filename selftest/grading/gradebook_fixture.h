@@ -61,7 +61,7 @@ class SemesterFixture : public FolderFixture {
     RestoreReceipts(&old);
     StoredResult& result = store_.results.emplace_back(ResultIn(old.front()));
     result.receipts.front().stages.clear();
-    result.score.way = Way::kByMistake;  // for round points
+    result.score.way = ScoringPolicy::kByMistake;  // for round points
     Recount(SomeTests(), result.runs.tests, &result.score);
     return result;
   }

@@ -64,7 +64,7 @@ class DeductionsTest : public testing::Test {
     return MakeScoreSheet({stage_}, tests_, results_, {{"2C", way_}}).stages[0];
   }
 
-  Way way_ = Way::kByShare;
+  ScoringPolicy way_ = ScoringPolicy::kByShare;
   const Stage stage_ = {.name = "2C", .lab = "2", .percent = 100};
   std::vector<grading::Test> tests_;
   std::vector<TestResult> results_;
@@ -79,7 +79,7 @@ TEST_F(DeductionsTest, ConductCostsTheSameHoweverOftenItShows) {
 
 class ByMistakeTest : public DeductionsTest {
  protected:
-  ByMistakeTest() { way_ = Way::kByMistake; }
+  ByMistakeTest() { way_ = ScoringPolicy::kByMistake; }
 };
 
 TEST_F(ByMistakeTest, ARunEndsAtARuleThatIsNoConductInThisCounting) {
@@ -115,7 +115,7 @@ TEST_F(ByMistakeTest, AWrongAnswerCostsMoreThanASlip) {
 TEST_F(DeductionsTest, StrictCountingHasNoDeductions) {
   BreakInBoth(0, {}, &kSameEntry);
   BreakInBoth(1, {}, &kSaveTerm);
-  way_ = Way::kStrict;
+  way_ = ScoringPolicy::kStrict;
   StageScore score = Score();
   EXPECT_EQ(score.points, 90);
   Recount(tests_, results_, &score);

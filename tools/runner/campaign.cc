@@ -150,7 +150,8 @@ std::vector<Job> JobsOf(const Campaign& campaign, const std::string& program) {
   std::vector<Job> jobs;
   for (const Test& test : campaign.tests) {
     if (test.program != program) continue;
-    const bool is_strict = WayOf(campaign.countings, test.stage) == Way::kStrict;
+    const bool is_strict =
+        ScoringPolicyOf(campaign.countings, test.stage) == ScoringPolicy::kStrict;
     const bool race_is_rule = std::ranges::count(campaign.warned_stages, test.stage) == 0;
     const std::vector<uint64_t>& seeds = SeedsOf(campaign, test.name);
     if (seeds.empty()) continue;
@@ -331,7 +332,7 @@ absl::Status RunPools(const Campaign& campaign, const Site& site,
                       const std::function<void(Run)>& done, const std::function<void()>& idle) {
   const auto count = [&](Run run) {
     const std::string& stage = std::ranges::find(campaign.tests, run.test, &Test::name)->stage;
-    if (WayOf(campaign.countings, stage) == Way::kByMistake)
+    if (ScoringPolicyOf(campaign.countings, stage) == ScoringPolicy::kByMistake)
       run = AsCountedByMistake(std::move(run));
     done(std::move(run));
   };

@@ -25,7 +25,7 @@ double Course::WeightOf(const Stage& stage) const {
 Countings Course::countings() const {
   Countings all;
   for (const CourseStage& stage : stages)
-    all.push_back({stage.name, ParseWay(counting).value_or(Way::kByShare)});
+    all.push_back({stage.name, ParseScoringPolicy(counting).value_or(ScoringPolicy::kByShare)});
   return all;
 }
 

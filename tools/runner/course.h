@@ -17,7 +17,7 @@
 #include "runner/results/assignment.h"
 #include "runner/results/marking.h"
 #include "runner/results/results.h"
-#include "runner/results/way.h"
+#include "runner/results/scoring_policy.h"
 
 namespace grading {
 
@@ -62,7 +62,7 @@ struct Course {
   std::vector<CourseStage> stages;  // in the order of the semester
   std::vector<ChangedPoints> points;
   std::vector<std::string> dropped;
-  std::string counting;       // one of kWayNames; empty if the course does not say
+  std::string counting;       // one of kScoringPolicyNames; empty if the course does not say
   bool race_is_rule = true;   // and so is a memory error; otherwise both are only warnings
   bool states_races = false;  // course.toml has that choice, and does not leave it to the default
   std::string raft;           // as in `grade --raft`; empty if the course does not say

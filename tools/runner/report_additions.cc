@@ -19,12 +19,13 @@ namespace {
 
 // A report costs a run, so a worker makes none for a rule that a run violates along the way, or for
 // a failure that it has reported before. Returns nothing if the repeat fails differently.
-std::vector<sim::ReportSection> SectionsOfRepeat(const Launch& launch, const Run& run, Way way) {
+std::vector<sim::ReportSection> SectionsOfRepeat(const Launch& launch, const Run& run,
+                                                 ScoringPolicy way) {
   const Job job = {.test = run.test,
                    .seed = run.seed,
                    .strategy = run.strategy,
                    .stop_at = run.stop_at,
-                   .is_strict = way == Way::kStrict};
+                   .is_strict = way == ScoringPolicy::kStrict};
   std::vector<sim::ReportSection> sections;
   const auto keep = [&](const Run& repeat) {
     const Run& end = repeat.behind.empty() ? repeat : repeat.behind.back();
@@ -70,7 +71,7 @@ std::vector<sim::StoryEvent> CompleteReport(const Campaign& campaign, const Site
   const Launch launch = LaunchOf(campaign, site, test.program);
   // A repeat would add to the counts of lines.
   if (run->sections.empty() && launch.kind != Launch::Kind::kCovered)
-    run->sections = SectionsOfRepeat(launch, *run, WayOf(campaign.countings, test.stage));
+    run->sections = SectionsOfRepeat(launch, *run, ScoringPolicyOf(campaign.countings, test.stage));
   if (run->sections.empty()) return {};
 
   // After a grave C++ error, any variable may be wrong. Isolated servers show no variables, and a

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The counting "by-mistake" (way.h). Stored grades depend on it, so it never changes.
+// The counting "by-mistake" (scoring_policy.h). Stored grades depend on it, so it never changes.
 
 #ifndef RAFTLAB_RUNNER_RESULTS_BY_MISTAKE_H_
 #define RAFTLAB_RUNNER_RESULTS_BY_MISTAKE_H_

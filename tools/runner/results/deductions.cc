@@ -92,11 +92,11 @@ void Deduct(const std::vector<TestResult>& results, StageScore* score) {
   });
   score->deductions.clear();
   switch (score->way) {
-    case Way::kByShare:
+    case ScoringPolicy::kByShare:
       return DeductByShare(std::move(causes), score);
-    case Way::kByMistake:
+    case ScoringPolicy::kByMistake:
       return DeductByMistake(std::move(causes), score);
-    case Way::kStrict:
+    case ScoringPolicy::kStrict:
       return;
   }
 }

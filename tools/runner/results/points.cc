@@ -24,9 +24,10 @@ struct Step {
 constexpr Step kSteps[] = {{100, 1.0}, {99, 0.9}, {95, 0.75}, {80, 0.5}, {50, 0.25}};
 constexpr double kWrongAnswerCap = 0.5;
 
-const char* PolicyOf(Way way) {
-  if (way == Way::kStrict) return "only the factors count, and each violated rule fails its test.";
-  if (way == Way::kByMistake) {
+const char* PolicyOf(ScoringPolicy way) {
+  if (way == ScoringPolicy::kStrict)
+    return "only the factors count, and each violated rule fails its test.";
+  if (way == ScoringPolicy::kByMistake) {
     return "a wrong answer also caps the stage at 80. A conduct rule fails only the tests that are "
            "about it, and costs up to 5 points of the stage, once. A rule of a later stage costs "
            "nothing.";
@@ -105,7 +106,7 @@ half of a test's runs count, the test is inconclusive and the grade needs review
 If a submission fails a test with each of the first 5 seeds, or hangs with the first, the other
 seeds are not run. Seeds that a slow submission loses count as failed.
 The tests of a stage sum to 100 points. The lab's lab.json has the share of each stage.)";
-  std::map<Way, std::vector<std::string>> stages;
+  std::map<ScoringPolicy, std::vector<std::string>> stages;
   for (const Counting& counting : countings) stages[counting.way].push_back(counting.stage);
   for (const auto& [way, names] : stages) {
     absl::StrAppend(&text, "\nIn ", absl::StrJoin(names, ", "), ", ", PolicyOf(way));
@@ -152,7 +153,7 @@ ScoreSheet MakeScoreSheet(const std::vector<Stage>& stages, const std::vector<Te
   ScoreSheet sheet;
   for (const Stage& stage : stages) {
     StageScore score = ScoreStage(stage, tests, results);
-    score.way = WayOf(countings, stage.name);
+    score.way = ScoringPolicyOf(countings, stage.name);
     Deduct(results, &score);
     if (!score.tests.empty()) sheet.stages.push_back(std::move(score));
   }

@@ -14,7 +14,7 @@
 #include <boost/describe.hpp>
 
 #include "runner/results/results.h"
-#include "runner/results/way.h"
+#include "runner/results/scoring_policy.h"
 
 namespace grading {
 
@@ -77,7 +77,7 @@ struct StageScore {
   std::vector<Change> changes;
   double points = 0;    // of the tests, the deductions and the changes
   double possible = 0;  // 100, or 0 if the framework could not grade the submission at all
-  Way way = Way::kByShare;
+  ScoringPolicy way = ScoringPolicy::kByShare;
   std::vector<Deduction> deductions = {};
   // Summed over all runs. A stored result keeps these sums, because it drops the runs that have passed.
   std::vector<sim::Occasions> occasions = {};

@@ -55,9 +55,9 @@ std::string StageLine(const StageScore& score, const std::vector<Test>& tests,
 
 // The kind of a rule that does not fail each test that breaks it, as the stage's policy counts it.
 const char* KindOf(const sim::BrokenRule& rule, const StageScore& score) {
-  if (!rule.is_conduct || score.way == Way::kStrict) return "";
+  if (!rule.is_conduct || score.way == ScoringPolicy::kStrict) return "";
   const bool is_main_task = rule.is_own_work && rule.stage == score.stage.name;
-  if (!is_main_task || score.way != Way::kByShare) return " (conduct)";
+  if (!is_main_task || score.way != ScoringPolicy::kByShare) return " (conduct)";
   const sim::Occasions* const occasions = OccasionsOf(score, rule.id);
   return occasions == nullptr || IsMissing(*occasions) ? " (main task)" : " (conduct)";
 }
@@ -94,7 +94,7 @@ std::string MistakeLines(const StageScore& score, const std::vector<Cause>& caus
 
 std::string MissingTaskLines(const StageScore& score, std::string_view indent) {
   std::string text;
-  if (score.way != Way::kByShare || score.deductions.empty()) return text;
+  if (score.way != ScoringPolicy::kByShare || score.deductions.empty()) return text;
   for (const sim::Occasions& task : score.occasions) {
     if (!IsMissing(task)) continue;
     absl::StrAppend(&text, std::string(indent), "the main task (", task.rule, ") was ",

@@ -1,0 +1,48 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The scoring policies (docs/points.md). A stage keeps the one that it has begun with, so those of
+// earlier releases stay.
+
+#ifndef RAFTLAB_RUNNER_RESULTS_SCORING_POLICY_H_
+#define RAFTLAB_RUNNER_RESULTS_SCORING_POLICY_H_
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <boost/describe.hpp>
+
+#include "runner/results/results.h"
+
+namespace grading {
+
+enum class ScoringPolicy { kByShare, kByMistake, kStrict };
+
+// In the order of the enum.
+inline constexpr std::string_view kScoringPolicyNames[] = {"by-share", "by-mistake", "strict"};
+inline std::string ScoringPolicyName(ScoringPolicy way) {
+  return std::string(kScoringPolicyNames[static_cast<size_t>(way)]);
+}
+std::optional<ScoringPolicy> ParseScoringPolicy(std::string_view name);
+
+struct Counting {
+  std::string stage;
+  ScoringPolicy way = ScoringPolicy::kByShare;
+
+  bool operator==(const Counting&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(Counting, (), (stage, way))
+
+// A stage that is not in the list is counted by share.
+using Countings = std::vector<Counting>;
+ScoringPolicy ScoringPolicyOf(const Countings& countings, std::string_view stage);
+
+}  // namespace grading
+
+template <>
+struct labgob::EnumNames<grading::ScoringPolicy> {
+  static constexpr const auto& names = grading::kScoringPolicyNames;
+};
+
+#endif  // RAFTLAB_RUNNER_RESULTS_SCORING_POLICY_H_
