@@ -309,8 +309,8 @@ absl::StatusOr<std::string> ChooseStages(const GradeOptions& options, const Stor
 void NoteChoicesThatCount(Store* store) {
   if (const StoredResult* last = LastWith(RecordedStrategy, "", *store))
     store->settings.strategy = last->runs.strategy;
-  Countings countings;
-  for (const Counting& it : store->settings.countings) {
+  StagePolicies countings;
+  for (const StagePolicy& it : store->settings.countings) {
     if (const StoredResult* last = LastWith(RecordedPolicy, it.stage, *store))
       countings.push_back({it.stage, last->score.way});
   }
@@ -347,12 +347,12 @@ absl::StatusOr<Choices> MakeChoices(const GradeOptions& options, const Catalog& 
 
 absl::Status KeepChoices(const GradeOptions& options, const Course& course, ClassGrades* grades) {
   if (!options.merge) PrintKeptChoices(options, course);
-  for (const Counting& counting : options.chosen.countings) {
+  for (const StagePolicy& counting : options.chosen.countings) {
     std::erase_if(grades->countings,
-                  [&](const Counting& it) { return it.stage == counting.stage; });
+                  [&](const StagePolicy& it) { return it.stage == counting.stage; });
     grades->countings.push_back(counting);
   }
-  Sort(grades->countings, {}, &Counting::stage);
+  Sort(grades->countings, {}, &StagePolicy::stage);
   std::vector<ChoiceInCourse> made;
   for (const StageSeeds& it : options.chosen.seeds) {
     made.push_back({it.stage, StatedSeeds(course), it.seeds});

@@ -19,7 +19,7 @@ namespace grading {
 struct Choices {
   std::string raft;
   std::string strategy;
-  Countings countings;
+  StagePolicies countings;
   std::vector<StageSeeds> seeds;
   std::vector<std::string> warned_stages;  // as in Campaign
 };

@@ -34,7 +34,7 @@ struct GradingPlan {
   OurSolutions our_solutions;
   bool reference_raft = false;  // services run on the reference's Raft, not on the student's own
   std::string strategy;
-  Countings countings;
+  StagePolicies countings;
   std::vector<std::string> warned_stages;  // as in Campaign
   std::vector<StageSeeds> seeds;
   std::map<std::string, std::string> judges;  // JudgeVersion() of each stage

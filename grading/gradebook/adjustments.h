@@ -8,7 +8,7 @@
 
 #include <vector>
 
-#include "grading/gradebook/counting.h"
+#include "grading/gradebook/compute_grade.h"
 #include "grading/gradebook/late_policy.h"
 
 namespace grading {

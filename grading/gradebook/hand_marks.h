@@ -8,7 +8,7 @@
 
 #include <vector>
 
-#include "grading/gradebook/counting.h"
+#include "grading/gradebook/compute_grade.h"
 #include "grading/gradebook/mark_sheets.h"
 #include "grading/gradebook/names.h"
 #include "grading/students/people.h"

@@ -16,7 +16,7 @@
 #include "absl/time/clock.h"
 #include "grading/gradebook/adjustments.h"
 #include "grading/gradebook/class_checks.h"
-#include "grading/gradebook/counting.h"
+#include "grading/gradebook/compute_grade.h"
 #include "grading/gradebook/course_remarks.h"
 #include "grading/gradebook/durable_files.h"
 #include "grading/gradebook/gradebook_changes.h"

@@ -8,7 +8,7 @@
 
 #include <vector>
 
-#include "grading/gradebook/counting.h"
+#include "grading/gradebook/compute_grade.h"
 
 namespace grading {
 

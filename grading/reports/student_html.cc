@@ -195,8 +195,8 @@ const TestScore* ScoreOf(const Grade& grade, const std::string& test) {
   return nullptr;
 }
 
-Countings CountingsOf(const Grade& grade) {
-  Countings countings;
+StagePolicies StagePoliciesOf(const Grade& grade) {
+  StagePolicies countings;
   for (const StageScore& score : grade.sheet.stages) {
     if (!score.tests.empty()) countings.push_back({score.stage.name, score.way});
   }
@@ -435,7 +435,8 @@ std::string ReportPage(const Grade& grade, const Reader& reader, bool has_totals
   if (grade.build.ok) body += BuildSection(grade, "", "build", &listings);
   absl::StrAppend(&body, listings.Html(), History(grade), Provenance(grade),
                   "<section>\n<h2>How points are computed</h2>\n",
-                  Element("p", "", PointsPolicy(CountingsOf(grade))), "\n</section>\n</main>\n");
+                  Element("p", "", PointsPolicy(StagePoliciesOf(grade))),
+                  "\n</section>\n</main>\n");
   const std::string script = embedded::student_js + listings.Script();
   return HtmlPage(absl::StrCat("Grade of ", NameOf(grade)), body, script.c_str());
 }

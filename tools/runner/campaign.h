@@ -56,7 +56,7 @@ struct Campaign {
   std::vector<Test> tests;
   std::vector<uint64_t> seeds;
   std::string strategy;
-  Countings countings;
+  StagePolicies countings;
   // The stages in which data races and memory errors are only warnings.
   std::vector<std::string> warned_stages = {};
   bool is_watched = true;  // each test has one run with the race detector

@@ -22,8 +22,8 @@ double Course::WeightOf(const Stage& stage) const {
   return own == nullptr ? 0 : own->share;
 }
 
-Countings Course::countings() const {
-  Countings all;
+StagePolicies Course::countings() const {
+  StagePolicies all;
   for (const CourseStage& stage : stages)
     all.push_back({stage.name, ParseScoringPolicy(counting).value_or(ScoringPolicy::kByShare)});
   return all;

@@ -75,7 +75,7 @@ struct Course {
   // The stage's share of the course, or 0 if the course lacks it. Without a course, it is the stage's
   // share of its lab.
   double WeightOf(const Stage& stage) const;
-  Countings countings() const;
+  StagePolicies countings() const;
   // Removes all that the course does not use, and gives the rest its worth in the course.
   void Apply(std::vector<Stage>* all) const;
   void Apply(std::vector<Test>* all) const;

@@ -265,7 +265,7 @@ struct ClassGrades {
   Roster roster;
   std::vector<Grade> grades;            // one for each student, by name
   std::vector<std::string> remarks;     // about input that was not used, or needs attention
-  Countings countings;                  // the policy that the folder has begun each stage with
+  StagePolicies countings;              // the policy that the folder has begun each stage with
   std::vector<Assignment> assignments;  // of the gradebook, in the order of the semester
   std::vector<Marking> markings;        // as the course states them
   std::string course;                   // its name; empty without a course

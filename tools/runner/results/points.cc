@@ -95,7 +95,7 @@ StageScore ScoreStage(const Stage& stage, const std::vector<Test>& tests,
 
 }  // namespace
 
-std::string PointsPolicy(const Countings& countings) {
+std::string PointsPolicy(const StagePolicies& countings) {
   std::string text =
       R"(Points: a test earns its weight times a factor of its pass rate over the seeds: all of
 them 1, from 99% 0.9, from 95% 0.75, from 80% 0.5, from 50% 0.25, else 0.
@@ -107,7 +107,7 @@ If a submission fails a test with each of the first 5 seeds, or hangs with the f
 seeds are not run. Seeds that a slow submission loses count as failed.
 The tests of a stage sum to 100 points. The lab's lab.json has the share of each stage.)";
   std::map<ScoringPolicy, std::vector<std::string>> stages;
-  for (const Counting& counting : countings) stages[counting.way].push_back(counting.stage);
+  for (const StagePolicy& counting : countings) stages[counting.way].push_back(counting.stage);
   for (const auto& [way, names] : stages) {
     absl::StrAppend(&text, "\nIn ", absl::StrJoin(names, ", "), ", ", PolicyOf(way));
   }
@@ -149,7 +149,7 @@ double PointsFactor(const Tally& tally) {
 }
 
 ScoreSheet MakeScoreSheet(const std::vector<Stage>& stages, const std::vector<Test>& tests,
-                          const std::vector<TestResult>& results, const Countings& countings) {
+                          const std::vector<TestResult>& results, const StagePolicies& countings) {
   ScoreSheet sheet;
   for (const Stage& stage : stages) {
     StageScore score = ScoreStage(stage, tests, results);

@@ -19,7 +19,7 @@
 namespace grading {
 
 // The rules in short, for the reports of a grading.
-std::string PointsPolicy(const Countings& countings);
+std::string PointsPolicy(const StagePolicies& countings);
 
 // The number of a test's runs by their end. An excused rule does not count here.
 struct Tally {
@@ -109,7 +109,8 @@ BOOST_DESCRIBE_STRUCT(ScoreSheet, (), (stages, labs))
 // The points of the tests that have results. `tests` are all tests of the stages: their points are
 // scaled so that those of a stage sum to 100. `countings` are as in the runs' campaign.
 ScoreSheet MakeScoreSheet(const std::vector<Stage>& stages, const std::vector<Test>& tests,
-                          const std::vector<TestResult>& results, const Countings& countings = {});
+                          const std::vector<TestResult>& results,
+                          const StagePolicies& countings = {});
 
 // Counts the points of a stage again, from its tallies and from what its tests are worth now. It
 // has no changes afterwards. A test that is no longer in `tests` is removed. If none of its tests is

@@ -122,7 +122,7 @@ std::map<std::string, double> ShownPrices(const std::vector<Cause>& causes,
 
 ScoreSheet OwnScoreSheet(const std::vector<Stage>& stages, std::vector<Test> tests,
                          const Results& results, const std::map<std::string, double>& hidden_points,
-                         const Countings& countings) {
+                         const StagePolicies& countings) {
   for (const auto& [stage, points] : hidden_points)
     tests.push_back({.stage = stage, .points = points, .hidden = true});
   return MakeScoreSheet(stages, tests, results.tests, countings);
@@ -130,7 +130,7 @@ ScoreSheet OwnScoreSheet(const std::vector<Stage>& stages, std::vector<Test> tes
 
 std::string PointsText(const std::vector<Stage>& stages, const std::vector<Test>& tests,
                        const Results& results, const std::map<std::string, double>& hidden_points,
-                       const Countings& countings, bool has_grader) {
+                       const StagePolicies& countings, bool has_grader) {
   if (results.interrupted_by != 0 || !results.fault.empty()) return "";
   const bool has_skips = std::ranges::any_of(
       results.tests, [](const TestResult& test) { return test.Count(Verdict::kSkip) > 0; });

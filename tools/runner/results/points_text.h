@@ -22,12 +22,12 @@ namespace grading {
 std::string PointsText(const std::vector<Stage>& stages, const std::vector<Test>& tests,
                        const Results& results,
                        const std::map<std::string, double>& hidden_points = {},
-                       const Countings& countings = {}, bool has_grader = true);
+                       const StagePolicies& countings = {}, bool has_grader = true);
 
 // The points that PointsText shows.
 ScoreSheet OwnScoreSheet(const std::vector<Stage>& stages, std::vector<Test> tests,
                          const Results& results, const std::map<std::string, double>& hidden_points,
-                         const Countings& countings);
+                         const StagePolicies& countings);
 
 // Rounds down, because a small loss must not look like full points.
 double ShownPoints(const StageScore& score);

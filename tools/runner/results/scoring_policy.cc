@@ -13,8 +13,8 @@ std::optional<ScoringPolicy> ParseScoringPolicy(std::string_view name) {
   return static_cast<ScoringPolicy>(found - kScoringPolicyNames);
 }
 
-ScoringPolicy ScoringPolicyOf(const Countings& countings, std::string_view stage) {
-  const auto found = std::ranges::find(countings, stage, &Counting::stage);
+ScoringPolicy ScoringPolicyOf(const StagePolicies& countings, std::string_view stage) {
+  const auto found = std::ranges::find(countings, stage, &StagePolicy::stage);
   return found == countings.end() ? ScoringPolicy::kByShare : found->way;
 }
 

@@ -26,17 +26,17 @@ inline std::string ScoringPolicyName(ScoringPolicy way) {
 }
 std::optional<ScoringPolicy> ParseScoringPolicy(std::string_view name);
 
-struct Counting {
+struct StagePolicy {
   std::string stage;
   ScoringPolicy way = ScoringPolicy::kByShare;
 
-  bool operator==(const Counting&) const = default;
+  bool operator==(const StagePolicy&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(Counting, (), (stage, way))
+BOOST_DESCRIBE_STRUCT(StagePolicy, (), (stage, way))
 
 // A stage that is not in the list is counted by share.
-using Countings = std::vector<Counting>;
-ScoringPolicy ScoringPolicyOf(const Countings& countings, std::string_view stage);
+using StagePolicies = std::vector<StagePolicy>;
+ScoringPolicy ScoringPolicyOf(const StagePolicies& countings, std::string_view stage);
 
 }  // namespace grading
 

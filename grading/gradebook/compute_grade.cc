@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "grading/gradebook/counting.h"
+#include "grading/gradebook/compute_grade.h"
 
 #include <algorithm>
 #include <map>

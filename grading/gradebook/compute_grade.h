@@ -7,8 +7,8 @@
 //   3. Check the rows that people have written (adjustments.h), and question those that may not
 //      mean what their authors thought (unclear_rows.h).
 
-#ifndef RAFTLAB_GRADING_GRADEBOOK_COUNTING_H_
-#define RAFTLAB_GRADING_GRADEBOOK_COUNTING_H_
+#ifndef RAFTLAB_GRADING_GRADEBOOK_COMPUTE_GRADE_H_
+#define RAFTLAB_GRADING_GRADEBOOK_COMPUTE_GRADE_H_
 
 #include <set>
 #include <string>
@@ -52,4 +52,4 @@ StudentGrade CountStudent(StudentFacts facts, ClassCount* count);
 
 }  // namespace grading
 
-#endif  // RAFTLAB_GRADING_GRADEBOOK_COUNTING_H_
+#endif  // RAFTLAB_GRADING_GRADEBOOK_COMPUTE_GRADE_H_
