@@ -35,9 +35,9 @@
 #include "grading/migrations/table_encodings.h"
 #include "grading/output_checks.h"
 #include "grading/reference_copies.h"
-#include "grading/reports/balance.h"
 #include "grading/reports/breakdown.h"
 #include "grading/reports/class_junit.h"
+#include "grading/reports/class_summary.h"
 #include "grading/reports/grade_json.h"
 #include "grading/reports/gradebook_csv.h"
 #include "grading/reports/html_reports.h"
@@ -289,7 +289,7 @@ std::vector<std::string> TasksOf(const ExportOptions& options, const Semester& s
   const ClassGrades narrowed = stages.empty() ? ClassGrades() : OnlyStages(semester.grades, stages);
   const ClassGrades& grades = stages.empty() ? semester.grades : narrowed;
   std::vector<std::string> tasks = NoticesOf(semester, stages);
-  const Balance balance = BalanceOf(grades);
+  const ClassSummary balance = SummaryOfClass(grades);
   if (!balance.strangers.empty()) tasks.push_back(StrangersNote(balance));
   // A gradebook names the cells that it holds back, and `marks` has just written the sheets.
   if (balance.reviews > 0 && !IsForGradebook(options)) tasks.push_back(ReviewNote(grades));

@@ -10,7 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "boost/locale/utf.hpp"
-#include "grading/reports/balance.h"
+#include "grading/reports/class_summary.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
 #include "grading/reports/marks_view.h"
@@ -123,7 +123,7 @@ void PrintOutcome(const std::vector<Stage>& graded, const Semester& semester,
     absl::StrAppend(&text, PlainText(notice), "\n");
   for (const std::string& note : CopyNotes(grades, semester.copies))
     absl::StrAppend(&text, note, "\n");
-  text += BalanceText(grades, {.folder = folder});
+  text += ClassSummaryText(grades, {.folder = folder});
   Print(absl::StrCat(LinesOf(semester, grades, submissions, kept),
                      text.starts_with("\n") ? "" : "\n", text, "\n"));
 }

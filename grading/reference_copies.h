@@ -10,7 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "grading/gradebook/store.h"
-#include "grading/reports/balance.h"
+#include "grading/reports/class_summary.h"
 
 namespace grading {
 

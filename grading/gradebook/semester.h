@@ -20,7 +20,7 @@
 #include "grading/gradebook/store.h"
 #include "grading/gradebook/student_grade.h"
 #include "grading/gradebook/team_links.h"
-#include "grading/reports/balance.h"
+#include "grading/reports/class_summary.h"
 #include "grading/reports/columns.h"
 #include "grading/reports/graded_source.h"
 #include "grading/reports/secret_seeds.h"

@@ -10,10 +10,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "grading/reports/balance.h"
 #include "grading/reports/breakdown.h"
 #include "grading/reports/class.js.h"
 #include "grading/reports/class_stats.h"
+#include "grading/reports/class_summary.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
 #include "grading/reports/html_page.h"
@@ -393,13 +393,13 @@ std::string AllFindings(const ClassGrades& grades) {
   return SectionHtml("Findings", text);
 }
 
-std::string BalanceSection(const ClassGrades& grades) {
-  const Balance balance = BalanceOf(grades);
+std::string ClassSummarySection(const ClassGrades& grades) {
+  const ClassSummary balance = SummaryOfClass(grades);
   std::string cards, notes;
   for (const auto& [title, count] : balance.Rows()) {
     absl::StrAppend(&cards, "<div class=\"card\">", Soft(title), "<b>", count, "</b></div>\n");
   }
-  for (const std::string& it : BalanceNotes(balance))
+  for (const std::string& it : ClassSummaryNotes(balance))
     notes += Element("li", "dir=\"ltr\"", it) + "\n";
   return SectionHtml("Summary", "<div class=\"cards\">\n" + cards + "</div>\n" + ListHtml(notes));
 }
@@ -463,11 +463,11 @@ std::string PageOfClass(const char* kind, const ClassGrades& grades, const std::
 std::string ClassHtml(const ClassGrades& grades, const ReferenceCopies& copies,
                       const StaffCommands& commands, const std::string& log) {
   const std::string policy = Element("p", "", PointsPolicy(grades.countings)) + "\n";
-  const std::string main =
-      absl::StrCat(TasksHtml(grades, copies, commands), GradesTable(grades), BalanceSection(grades),
-                   Mistakes(grades), "<p><a href=\"tests.html\">Which tests fail most</a></p>\n",
-                   Distribution(grades), Copies(grades), AllFindings(grades),
-                   HowItWasGraded(grades), log, SectionHtml("How points are computed", policy));
+  const std::string main = absl::StrCat(
+      TasksHtml(grades, copies, commands), GradesTable(grades), ClassSummarySection(grades),
+      Mistakes(grades), "<p><a href=\"tests.html\">Which tests fail most</a></p>\n",
+      Distribution(grades), Copies(grades), AllFindings(grades), HowItWasGraded(grades), log,
+      SectionHtml("How points are computed", policy));
   return PageOfClass("Grades: ", grades, main);
 }
 

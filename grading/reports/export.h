@@ -19,7 +19,7 @@
 #include <string_view>
 
 #include "absl/status/status.h"
-#include "grading/reports/balance.h"
+#include "grading/reports/class_summary.h"
 #include "grading/reports/columns.h"
 #include "grading/reports/gradebook_cells.h"
 #include "grading/reports/graded_source.h"

@@ -7,7 +7,7 @@
 
 #include <string>
 
-#include "grading/reports/balance.h"
+#include "grading/reports/class_summary.h"
 #include "grading/reports/graded_source.h"
 #include "grading/reports/student_view.h"
 #include "runner/results/grade.h"

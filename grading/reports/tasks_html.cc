@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "grading/reports/balance.h"
+#include "grading/reports/class_summary.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/html_page.h"
 #include "grading/reports/review.h"
@@ -56,7 +56,7 @@ std::string MarkingTasks(const ClassGrades& grades, const StaffCommands& command
 }
 
 std::string StrangersTask(const ClassGrades& grades) {
-  const std::vector<std::string> strangers = BalanceOf(grades).strangers;
+  const std::vector<std::string> strangers = SummaryOfClass(grades).strangers;
   if (strangers.empty()) return "";
   return TaskHtml(Plural(std::ssize(strangers), "submission") + " without a student",
                   "The roster's column <code>submission</code> can name them.",

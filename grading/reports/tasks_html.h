@@ -7,7 +7,7 @@
 
 #include <string>
 
-#include "grading/reports/balance.h"
+#include "grading/reports/class_summary.h"
 #include "runner/results/grade.h"
 
 namespace grading {

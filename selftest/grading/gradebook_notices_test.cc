@@ -2,7 +2,7 @@
 //
 // Tests which remarks and changes a command prints.
 
-#include "grading/reports/balance.h"
+#include "grading/reports/class_summary.h"
 #include "selftest/grading/gradebook_fixture.h"
 
 namespace grading {
@@ -80,7 +80,7 @@ TEST_F(NoticesTest, TheTestStudentOfCanvasOwesNothing) {
   Write(
       "roster.csv",
       "Student,ID,SIS User ID,SIS Login ID\n\"Quill, Ada\",1,01,ada\n\"Student, Test\",2,,0a1b\n");
-  const Balance balance = BalanceOf(Class());
+  const ClassSummary balance = SummaryOfClass(Class());
   EXPECT_EQ(balance.in_roster, 1);
   EXPECT_EQ(balance.absent, 0);
 }

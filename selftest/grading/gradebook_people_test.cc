@@ -2,7 +2,7 @@
 //
 // One student has one grade for the whole semester, and two students never share one.
 
-#include "grading/reports/balance.h"
+#include "grading/reports/class_summary.h"
 #include "selftest/grading/gradebook_fixture.h"
 
 namespace grading {
@@ -42,7 +42,7 @@ TEST_F(PeopleTest, AStudentIsFoundOnEachPlatform) {
   HandIn("c_submission_2", "2B", 100).owners = {"name 大文 陈", "email chen@x.edu"};
   EXPECT_THAT(Rows(), ElementsAre("Ada_submission_1 2A=60 2B=30", "brückjürgen_4002 2A=100 2B=70",
                                   "陈大文 chen@x.edu 2A=40 2B=100"));
-  EXPECT_EQ(BalanceOf(Class()).graded, 3);
+  EXPECT_EQ(SummaryOfClass(Class()).graded, 3);
 }
 
 TEST_F(PeopleTest, AFolderMayBeNamedByAnAddress) {
@@ -58,7 +58,7 @@ TEST_F(PeopleTest, ANumberOfAnotherKindIsSomebodyElses) {
   Write("roster.csv", "Name,SID,Email\nAda Quill,4001,ada@x.edu\n,4002,bob@x.edu\n");
   HandIn("mosscy_4001", "2A", 100).owners = {"name mosscy", "id 4001"};
   HandIn("orreli_4002", "2A", 100).owners = {"name orreli", "id 4002"};
-  EXPECT_THAT(BalanceOf(Class()).strangers, ElementsAre("mosscy_4001", "orreli_4002"));
+  EXPECT_THAT(SummaryOfClass(Class()).strangers, ElementsAre("mosscy_4001", "orreli_4002"));
 }
 
 TEST_F(PeopleTest, NamesakesAreNeverMerged) {

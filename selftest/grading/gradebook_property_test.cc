@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
-#include "grading/reports/balance.h"
+#include "grading/reports/class_summary.h"
 #include "grading/submissions/downloads.h"
 #include "selftest/grading/gradebook_fixture.h"
 
@@ -150,7 +150,7 @@ class PropertyTest : public SemesterFixture {
       counted += grade.origins.size();
     }
     EXPECT_EQ(counted, handed_in) << "each submission counts for exactly one student";
-    const Balance balance = BalanceOf(grades);
+    const ClassSummary balance = SummaryOfClass(grades);
     EXPECT_EQ(balance.in_roster, std::ranges::count(students_, true, &MadeUpStudent::is_enrolled));
     EXPECT_EQ(balance.graded + balance.absent, balance.in_roster);
     EXPECT_EQ(balance.in_roster + balance.strangers.size(), grades.grades.size());
@@ -162,7 +162,7 @@ class PropertyTest : public SemesterFixture {
   int uploads_ = 500;
 };
 
-TEST_F(PropertyTest, EachStudentAppearsOnceAndTheBalanceAddsUp) {
+TEST_F(PropertyTest, EachStudentAppearsOnceAndTheSummaryAddsUp) {
   for (unsigned seed = 1; seed <= 150 && !HasFailure(); ++seed) {
     SCOPED_TRACE(absl::StrCat("seed ", seed));
     random_.seed(seed);

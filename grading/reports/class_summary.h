@@ -3,8 +3,8 @@
 // Accounts for every student and every submission of a class. The terminal and the class's page
 // show the same numbers.
 
-#ifndef RAFTLAB_GRADING_REPORTS_BALANCE_H_
-#define RAFTLAB_GRADING_REPORTS_BALANCE_H_
+#ifndef RAFTLAB_GRADING_REPORTS_CLASS_SUMMARY_H_
+#define RAFTLAB_GRADING_REPORTS_CLASS_SUMMARY_H_
 
 #include <map>
 #include <string>
@@ -17,7 +17,7 @@
 namespace grading {
 
 // With a roster, in_roster = graded + absent. Without one, every submission counts as graded.
-struct Balance {
+struct ClassSummary {
   int in_roster = 0;
   int graded = 0;
   int absent = 0;                      // they have handed in nothing
@@ -29,7 +29,7 @@ struct Balance {
   // The five numbers with their titles.
   std::vector<std::pair<std::string, int>> Rows() const;
 };
-Balance BalanceOf(const ClassGrades& grades);
+ClassSummary SummaryOfClass(const ClassGrades& grades);
 
 // The students who lack a mark in one assignment. The pointers refer to the class's grades.
 struct OpenMarking {
@@ -58,14 +58,14 @@ std::vector<std::string> CopyNotes(const ClassGrades& grades, const ReferenceCop
 std::string ReviewNote(const ClassGrades& grades);
 
 // Empty if each submission has its student.
-std::string StrangersNote(const Balance& balance);
+std::string StrangersNote(const ClassSummary& balance);
 
 // For the terminal: the reason for each review, and the balance.
-std::string BalanceText(const ClassGrades& grades, const StaffCommands& commands);
+std::string ClassSummaryText(const ClassGrades& grades, const StaffCommands& commands);
 
 // Sentences about the submissions without a student, and about stages that some students lack.
-std::vector<std::string> BalanceNotes(const Balance& balance);
+std::vector<std::string> ClassSummaryNotes(const ClassSummary& balance);
 
 }  // namespace grading
 
-#endif  // RAFTLAB_GRADING_REPORTS_BALANCE_H_
+#endif  // RAFTLAB_GRADING_REPORTS_CLASS_SUMMARY_H_

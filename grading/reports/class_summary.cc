@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "grading/reports/balance.h"
+#include "grading/reports/class_summary.h"
 
 #include <algorithm>
 
@@ -16,7 +16,7 @@
 
 namespace grading {
 
-std::vector<std::pair<std::string, int>> Balance::Rows() const {
+std::vector<std::pair<std::string, int>> ClassSummary::Rows() const {
   return {{"students in the roster", in_roster},
           {"graded", graded},
           {"nothing handed in", absent},
@@ -24,8 +24,8 @@ std::vector<std::pair<std::string, int>> Balance::Rows() const {
           {"grades that need review", looks}};
 }
 
-Balance BalanceOf(const ClassGrades& grades) {
-  Balance balance = {
+ClassSummary SummaryOfClass(const ClassGrades& grades) {
+  ClassSummary balance = {
       .in_roster = static_cast<int>(std::ranges::count(grades.grades, true, &Grade::in_roster))};
   std::vector<const Grade*> graded;
   for (const Grade& grade : grades.grades) {
@@ -49,7 +49,7 @@ Balance BalanceOf(const ClassGrades& grades) {
   return balance;
 }
 
-std::vector<std::string> BalanceNotes(const Balance& balance) {
+std::vector<std::string> ClassSummaryNotes(const ClassSummary& balance) {
   std::vector<std::string> notes;
   if (balance.in_roster == 0) {
     notes.emplace_back(
@@ -121,7 +121,7 @@ std::string ReviewNote(const ClassGrades& grades) {
                       ". grades.html has the reasons, and the rows that settle them.");
 }
 
-std::string StrangersNote(const Balance& balance) {
+std::string StrangersNote(const ClassSummary& balance) {
   if (balance.strangers.empty()) return "";
   return absl::StrCat(
       "These submissions match nobody in the roster: ", absl::StrJoin(balance.strangers, ", "),
@@ -132,8 +132,8 @@ std::string OpenMarkingNote(const OpenMarking& open, const StaffCommands& comman
   return absl::StrCat(open.Text(), "; `", commands.Export("marks"), "` writes the sheets.");
 }
 
-std::string BalanceText(const ClassGrades& grades, const StaffCommands& commands) {
-  const Balance balance = BalanceOf(grades);
+std::string ClassSummaryText(const ClassGrades& grades, const StaffCommands& commands) {
+  const ClassSummary balance = SummaryOfClass(grades);
   std::string text;
   for (const Grade& grade : grades.grades) {
     const std::string review = ReviewText(grade, commands);
