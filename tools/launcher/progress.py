@@ -33,7 +33,7 @@ def keep_progress(work: Path, root: Path) -> None:
 
 
 def remember_new_stage(work: Path, stage: str, digest_of_code: str, files: Mapping[Path, bytes]) -> None:
-    """With the digest and the files, `test` can tell which step the student has not begun (tools/runner/arrival.h)."""
+    """With the digest and the files, `test` can tell which step the student has not begun (tools/runner/step_progress.h)."""
     arrival = work / PROGRESS / f"arrival-{stage}"
     # In base64, the copies stay out of the student's searches.
     copies = [{"path": path.relative_to(work).as_posix(), "text": {"base64": base64.b64encode(text).decode()}}

@@ -19,18 +19,18 @@ bool HasStopped(const Run& run) {
 
 }  // namespace
 
-StepAdvice AdviceFor(const PageStep& step, const std::string& stage, StepArrival arrival,
+StepAdvice AdviceFor(const PageStep& step, const std::string& stage, StepProgress progress,
                      const Run& failure, const Texts& files, const Site& site) {
   const Texts skeleton = ReceivedSkeletons(site.root);
   // On arrival, even a crash may only mean that the step is missing. But a student may also work ahead.
-  const bool is_unwritten = arrival == StepArrival::kJustNow
+  const bool is_unwritten = progress == StepProgress::kJustNow
                                 ? !HasNoStubLeft(step, files, skeleton)
                                 : !HasStopped(failure) && IsUntouched(step, files, skeleton);
   // No missing step makes two runs differ.
   if (is_unwritten && failure.verdict != Verdict::kNondeterministic)
     return {.task = TaskText(step, stage), .needs_story = false};
   // A student who has leapt here has not seen the task, and only a filled stub shows that they know it.
-  const bool may_need_task = arrival == StepArrival::kByLeap &&
+  const bool may_need_task = progress == StepProgress::kByLeap &&
                              (step.introduces.empty() || IsUntouched(step, files, skeleton));
   return {.task = may_need_task ? TaskText(step, stage) : ""};
 }

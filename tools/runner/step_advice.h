@@ -7,9 +7,9 @@
 
 #include <string>
 
-#include "runner/arrival.h"
 #include "runner/catalog.h"
 #include "runner/results/results.h"
+#include "runner/step_progress.h"
 #include "runner/steps.h"
 
 namespace grading {
@@ -22,7 +22,7 @@ struct StepAdvice {
 };
 
 // `failure` has its complete report.
-StepAdvice AdviceFor(const PageStep& step, const std::string& stage, StepArrival arrival,
+StepAdvice AdviceFor(const PageStep& step, const std::string& stage, StepProgress progress,
                      const Run& failure, const Texts& files, const Site& site);
 
 }  // namespace grading

@@ -4,7 +4,6 @@
 #include <cstdlib>
 #include <optional>
 
-#include "runner/arrival.h"
 #include "runner/commands.h"
 #include "runner/coverage/comparison.h"
 #include "runner/coverage/coverage.h"
@@ -24,6 +23,7 @@
 #include "runner/results/terminal.h"
 #include "runner/sanitizer_request.h"
 #include "runner/step_code.h"
+#include "runner/step_progress.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
 #include "runner/test_output.h"
@@ -272,8 +272,8 @@ class TestPass {
     if (!failing_step_.has_value()) return;
     const Rung& rung = *outcome_.rung;
     const Texts files = FilesOfStage(rung.stage);
-    const StepArrival arrival = ArrivalAt(site_, rung, CodeOfStage(rung.stage), files);
-    outcome_.advice = AdviceFor(*failing_step_, rung.stage, arrival, *shown, files, site_);
+    const StepProgress progress = ProgressAt(site_, rung, CodeOfStage(rung.stage), files);
+    outcome_.advice = AdviceFor(*failing_step_, rung.stage, progress, *shown, files, site_);
   }
 
   // A failing rung shows no points, so it only needs to know that the grader sees its failure, too.
@@ -301,7 +301,7 @@ class TestPass {
   void RememberClimb(const Rung& rung) const {
     if (!HasMemory(rung.stage)) return;
     const Texts files = FilesOfStage(rung.stage);
-    RememberArrival(site_, rung, CodeOfStage(rung.stage), files);
+    RememberProgress(site_, rung, CodeOfStage(rung.stage), files);
     PassedSteps(site_, rung.stage, files).Remember(rung);
   }
 

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "runner/arrival.h"
+#include "runner/step_progress.h"
 
 #include <cstdint>
 #include <sstream>
@@ -22,15 +22,15 @@ struct FirstVisit {
   std::string code;
 };
 
-std::string PathOfArrival(const Site& site, const Rung& rung) {
+std::string PathOfProgress(const Site& site, const Rung& rung) {
   return absl::StrCat(ProgressFolder(site), "/arrival-", rung.stage);
 }
 
-FirstVisit FurthestArrival(const Site& site, const Rung& rung) {
-  std::istringstream text(ReadTextFile(PathOfArrival(site, rung)).value_or(""));
-  FirstVisit arrival;
-  const bool is_readable = static_cast<bool>(text >> arrival.number >> arrival.code);
-  return is_readable && arrival.number <= rung.steps + 1 ? arrival : FirstVisit();
+FirstVisit FurthestProgress(const Site& site, const Rung& rung) {
+  std::istringstream text(ReadTextFile(PathOfProgress(site, rung)).value_or(""));
+  FirstVisit progress;
+  const bool is_readable = static_cast<bool>(text >> progress.number >> progress.code);
+  return is_readable && progress.number <= rung.steps + 1 ? progress : FirstVisit();
 }
 
 struct FileAtStart {
@@ -53,36 +53,36 @@ Texts FilesAtStart(const Site& site, const std::string& stage) {
 
 // The student has got here without a test on the way, so only the files can tell whether the step is begun.
 // For a step with stubs, step_advice.cc looks at those.
-StepArrival ArrivalByLeap(const Site& site, const Rung& rung, const Texts& files) {
+StepProgress ProgressByLeap(const Site& site, const Rung& rung, const Texts& files) {
   std::vector<PageStep> steps = ReadSteps(site.root, rung.stage).value_or(std::vector<PageStep>());
-  if (rung.number > std::ssize(steps)) return StepArrival::kByLeap;
+  if (rung.number > std::ssize(steps)) return StepProgress::kByLeap;
   const PageStep step = steps[rung.number - 1];
   steps.resize(rung.number - 1);
   const bool is_untouched = step.introduces.empty() &&
                             IsUntouchedSince(FilesAtStart(site, rung.stage), files, step, steps);
-  return is_untouched ? StepArrival::kJustNow : StepArrival::kByLeap;
+  return is_untouched ? StepProgress::kJustNow : StepProgress::kByLeap;
 }
 
 }  // namespace
 
-StepArrival ArrivalAt(const Site& site, const Rung& rung, const std::string& code,
-                      const Texts& files) {
+StepProgress ProgressAt(const Site& site, const Rung& rung, const std::string& code,
+                        const Texts& files) {
   constexpr int64_t kNearby = 2;  // one step's code often satisfies the next one, too
-  if (code.empty()) return StepArrival::kLongAgo;  // the tool was started without the launcher
-  const FirstVisit furthest = FurthestArrival(site, rung);
-  if (rung.number >= furthest.number && code == furthest.code) return StepArrival::kJustNow;
-  if (rung.number <= furthest.number) return StepArrival::kLongAgo;
+  if (code.empty()) return StepProgress::kLongAgo;  // the tool was started without the launcher
+  const FirstVisit furthest = FurthestProgress(site, rung);
+  if (rung.number >= furthest.number && code == furthest.code) return StepProgress::kJustNow;
+  if (rung.number <= furthest.number) return StepProgress::kLongAgo;
   const bool has_edited_untested = furthest.number == 0 && !furthest.code.empty();
-  if (has_edited_untested && rung.number == 1) return StepArrival::kLongAgo;
+  if (has_edited_untested && rung.number == 1) return StepProgress::kLongAgo;
   const bool is_nearby = !has_edited_untested && rung.number - furthest.number <= kNearby;
-  return is_nearby ? StepArrival::kJustNow : ArrivalByLeap(site, rung, files);
+  return is_nearby ? StepProgress::kJustNow : ProgressByLeap(site, rung, files);
 }
 
-void RememberArrival(const Site& site, const Rung& rung, const std::string& code,
-                     const Texts& files) {
-  if (code.empty() || rung.number <= FurthestArrival(site, rung).number) return;
-  const bool has_begun = ArrivalAt(site, rung, code, files) != StepArrival::kJustNow;
-  WriteReport(PathOfArrival(site, rung),
+void RememberProgress(const Site& site, const Rung& rung, const std::string& code,
+                      const Texts& files) {
+  if (code.empty() || rung.number <= FurthestProgress(site, rung).number) return;
+  const bool has_begun = ProgressAt(site, rung, code, files) != StepProgress::kJustNow;
+  WriteReport(PathOfProgress(site, rung),
               absl::StrCat(rung.number, " ", has_begun ? "-" : code, "\n"))
       .IgnoreError();
 }

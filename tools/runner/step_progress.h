@@ -8,8 +8,8 @@
 // `next` write it with the number 0, and copy the student's files into start-STAGE.json
 // (tools/launcher/progress.py).
 
-#ifndef RAFTLAB_RUNNER_ARRIVAL_H_
-#define RAFTLAB_RUNNER_ARRIVAL_H_
+#ifndef RAFTLAB_RUNNER_STEP_PROGRESS_H_
+#define RAFTLAB_RUNNER_STEP_PROGRESS_H_
 
 #include <cstdint>
 #include <string>
@@ -20,19 +20,19 @@
 
 namespace grading {
 
-enum class StepArrival : uint8_t {
+enum class StepProgress : uint8_t {
   kLongAgo,  // the code has changed since the first climb to this rung
   kJustNow,  // from a rung nearby, or with code that shows no beginning of this step
   kByLeap,   // past many steps, or in a stage's first test, so the student may have begun this one
 };
 // `files` are from FilesOfLab().
-StepArrival ArrivalAt(const Site& site, const Rung& rung, const std::string& code,
-                      const Texts& files);
+StepProgress ProgressAt(const Site& site, const Rung& rung, const std::string& code,
+                        const Texts& files);
 
 // Does nothing if an earlier climb has come as far, or if the tree cannot be written.
-void RememberArrival(const Site& site, const Rung& rung, const std::string& code,
-                     const Texts& files);
+void RememberProgress(const Site& site, const Rung& rung, const std::string& code,
+                      const Texts& files);
 
 }  // namespace grading
 
-#endif  // RAFTLAB_RUNNER_ARRIVAL_H_
+#endif  // RAFTLAB_RUNNER_STEP_PROGRESS_H_
