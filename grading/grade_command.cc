@@ -17,10 +17,10 @@
 #include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
 #include "command_line/shell_word.h"
-#include "grading/arrivals.h"
 #include "grading/choices.h"
 #include "grading/commands.h"
 #include "grading/course_site.h"
+#include "grading/find_submissions.h"
 #include "grading/grade_class.h"
 #include "grading/grade_outcome.h"
 #include "grading/gradebook/folder_lock.h"
@@ -360,7 +360,7 @@ absl::StatusOr<std::vector<SubmissionPath>> FindAll(Prepared* prepared) {
   const GradeOptions& options = prepared->options;
   if (options.merge) return std::vector<SubmissionPath>();
   if (options.part == 0) {
-    auto found = FindArrivals(options, prepared->catalog.labs, &prepared->download_remarks);
+    auto found = FindNamedSubmissions(options, prepared->catalog.labs, &prepared->download_remarks);
     for (const DownloadRemarks& it : prepared->download_remarks)
       std::ranges::copy(it.remarks, std::back_inserter(prepared->tables.remarks));
     return found;

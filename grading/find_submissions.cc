@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "grading/arrivals.h"
+#include "grading/find_submissions.h"
 
 #include <algorithm>
 #include <cerrno>
@@ -77,7 +77,7 @@ absl::Status CheckAccess(const SubmissionPath& from, const std::vector<std::stri
 
 }  // namespace
 
-absl::StatusOr<std::vector<SubmissionPath>> FindArrivals(
+absl::StatusOr<std::vector<SubmissionPath>> FindNamedSubmissions(
     const GradeOptions& options, const std::vector<Lab>& labs,
     std::vector<DownloadRemarks>* all_remarks) {
   std::vector<std::string> editable;
