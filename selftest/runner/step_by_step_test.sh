@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Part of Raftlab, under the MIT License (see LICENSE).
 #
-# Tests how `test` guides a student in a terminal: the ladder, the order of failures, subsets and --failed.
+# Tests how `test` guides a student in a terminal: the steps, the order of failures, subsets and --failed.
 # Arguments: the tool, fake_tests, testdata.
 set -uo pipefail
 tool=$1 fake=$2 testdata=$3
@@ -27,7 +27,7 @@ expect() {
 omits() { ! grep -qE -- "$1" "$work/said" || fail "the output has $1"; }
 shows_no_score() { omits '[0-9]\.[0-9] (of|points)'; }
 
-# The climb stops at the first failing step, whatever has passed before.
+# The test stops at the first failing step, whatever has passed before.
 expect 0 '2B: 100.0 of 100.0' test 2B
 says './lab submit 2B'
 FAKE_RULES='*:*:liveness'
@@ -92,7 +92,7 @@ for _ in first again; do
   says 'Step 1 (the log): Step2B.Appends fails'
   grep -q '"number":2' "$last" || fail "the stored step has gone back"
 done
-# Release 0.22.0 stored only the rung.
+# Release 0.22.0 stored only the step.
 rm "$root/build/passed-2B.json"
 FAKE_RULES='*:*:safety' RAFTLAB_CODE_raft=8 expect 1 'step 1 passed before' test 2B
 omits 'Changed since'
@@ -165,7 +165,7 @@ FAKE_RULES='Raft2B.BasicAgree:*:liveness;*:*:crash' expect 1 ' crashes with seed
 FAKE_RULES='Raft2B.Count:*:safety;Raft2B.Backup:*:crash' expect 1 'a crash in Raft2B.Backup' test 2B --all
 says 'Raft2B.Count fails with seed'
 
-# The last rung stops at the simplest failure, also one of conduct. An own test does not hide the score.
+# The whole stage stops at the simplest failure, also one of conduct. An own test does not hide the score.
 FAKE_RULES='Raft2B.Count:10:conduct;Raft2B.Backup:2:safety'
 for jobs in 1 8; do
   expect 1 '2B, after the last step: ' test 2B --jobs $jobs

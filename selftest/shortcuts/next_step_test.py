@@ -71,7 +71,7 @@ def side_findings_of(tester, check):
     return [f"{run['rule']['id']}: {run['message']}" for run in runs if run["is_excused"]] + runs[0]["warnings"]
 
 
-def climb(tester, stage, seeds):
+def check_steps(tester, stage, seeds):
     """Returns the number of steps that work, and the failure of the next one."""
     for working, step in enumerate(STEPS[stage]):
         for check in step["passes"]:
@@ -81,7 +81,7 @@ def climb(tester, stage, seeds):
 
 
 def stops_after(expected, name, tester, stage, seeds):
-    working, failure = climb(tester, stage, seeds)
+    working, failure = check_steps(tester, stage, seeds)
     mark = "" if working == expected else f"WRONG, expected {expected}: "
     print(f"{mark}{stage}, {name}: {working} of {len(STEPS[stage])} steps work. {failure}", flush=True)
     return working == expected

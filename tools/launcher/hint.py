@@ -17,7 +17,7 @@ from handout.problem import Problem, fitted, with_typed_name
 from tools.launcher.assignments import schedule_of
 from tools.launcher.call import Call
 from tools.launcher.command_line import CommandLine
-from tools.launcher.needed_labs import read_last_rungs, read_last_runs, read_steps, stage_named
+from tools.launcher.needed_labs import read_reached_steps, read_last_runs, read_steps, stage_named
 from tools.launcher.table import STAFF
 from tools.launcher.workspace import Kind, Workspace
 
@@ -70,15 +70,15 @@ def _latest_stage(workspace: Workspace) -> str:
     A stage with an unwritten step comes first, because an earlier stage may only have failed again.
     """
     stages = schedule_of(workspace).stages
-    rungs = {stage: it["rung"] for stage, it in read_last_rungs(workspace.root).items() if stage in stages}
-    at_a_step = [stage for stage, rung in rungs.items() if rung["number"] <= rung["steps"]]
-    return (at_a_step or list(rungs) or stages or [""])[-1]
+    positions = {stage: it["rung"] for stage, it in read_reached_steps(workspace.root).items() if stage in stages}
+    at_a_step = [stage for stage, position in positions.items() if position["number"] <= position["steps"]]
+    return (at_a_step or list(positions) or stages or [""])[-1]
 
 
 def _current_step(workspace: Workspace, stage: str) -> int | None:
     """Returns None if the stage has no steps, or if the last test earned points without stopping at a step."""
     steps = len(read_steps(workspace.root, stage))
-    if reached := read_last_rungs(workspace.root).get(stage):
+    if reached := read_reached_steps(workspace.root).get(stage):
         number: int = reached["rung"]["number"]
         return number if number <= steps else None
     scores = [it for it in read_last_runs(workspace.root).get("stages", []) if it["name"] == stage]

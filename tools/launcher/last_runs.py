@@ -6,7 +6,7 @@ from typing import Any
 from handout.assignments import printable
 from tools.launcher.assignments import schedule_of, schedule_text
 from tools.launcher.call import Call
-from tools.launcher.needed_labs import read_last_rungs, read_last_runs
+from tools.launcher.needed_labs import read_reached_steps, read_last_runs
 from tools.launcher.own_code import digest_of_code
 
 
@@ -16,7 +16,7 @@ def show_status(call: Call) -> None:
     labs = {stage: lab for lab in workspace.labs for stage in lab.stages}
     titles = {stage: printable(labs[stage].title(stage)) for stage in schedule.stages}
     tested = {stage["name"]: stage for stage in read_last_runs(workspace.root).get("stages", [])}
-    reached = read_last_rungs(workspace.root)
+    reached = read_reached_steps(workspace.root)
     width = max(map(len, titles.values()), default=0)
     for stage, title in titles.items():
         states = []
@@ -30,10 +30,10 @@ def show_status(call: Call) -> None:
 
 
 def _step_of(reached: dict[str, Any]) -> str:
-    rung = reached["rung"]
-    if rung["number"] > rung["steps"]:
+    position = reached["rung"]
+    if position["number"] > position["steps"]:
         return "past the last step, but a test fails"
-    return f"at step {rung['number']} of {rung['steps']}, {printable(rung['title'])}"
+    return f"at step {position['number']} of {position['steps']}, {printable(position['title'])}"
 
 
 def _score_of(tested: dict[str, Any]) -> str:

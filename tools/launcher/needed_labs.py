@@ -23,7 +23,7 @@ _SERVED_BY_DEFAULT = "3"  # as in tools/serve/command/options.h
 # The part of last.json that the launcher reads.
 _LAST_RUNS = {"failed": [str], "reported": {"test": str, "strategy": str},
               "stages": [{"name": str, "points": (int, float), "possible": (int, float), "seeds": int, "code": str}]}
-_RUNGS = [{"rung": {"stage": str, "number": int, "steps": int, "title": str}, "code": str}]  # missing up to 0.18.0
+_REACHED_STEPS = [{"rung": {"stage": str, "number": int, "steps": int, "title": str}, "code": str}]  # missing up to 0.18.0
 _STEPS = [{"title": str, "text": [TEXT]}]
 _PASSED_STEPS = [{"title": str}]  # tools/runner/passed_steps.h
 _LAST_MISTAKES = [{"lab": str, "code": str}]  # tools/runner/last_mistakes.h
@@ -104,18 +104,18 @@ def _report_unreadable(path: Path) -> None:
     say(f"{path} is damaged, so your last results are unknown until the next test replaces it.")
 
 
-def read_last_rungs(root: Path) -> dict[str, dict[str, Any]]:
-    """Returns the furthest rung of each unfinished stage (tools/runner/ladder.h)."""
-    rungs = read_last_runs(root).get("rungs", [])
+def read_reached_steps(root: Path) -> dict[str, dict[str, Any]]:
+    """Returns the furthest step of each unfinished stage (tools/runner/guided_steps.h)."""
+    positions = read_last_runs(root).get("rungs", [])
     found = {}
-    for reached in rungs if has_shape(rungs, _RUNGS) else []:
-        if rung := _renumbered(root, reached["rung"]):
-            found[rung["stage"]] = reached | {"rung": rung}
+    for reached in positions if has_shape(positions, _REACHED_STEPS) else []:
+        if position := _renumbered(root, reached["rung"]):
+            found[position["stage"]] = reached | {"rung": position}
     return found
 
 
 def has_passed_all_steps(root: Path, stage: str) -> bool:
-    """A stage may also have earned all its points in a test that did not climb its steps."""
+    """A stage may also have earned all its points in a test that did not check its steps."""
     path = progress_folder(root) / f"passed-{stage}.json"
     passed = {step["title"] for step in _read_optional(path, _PASSED_STEPS) or []}
     if passed and all(step["title"] in passed for step in read_steps(root, stage)):
@@ -128,18 +128,18 @@ def read_steps(root: Path, stage: str) -> list[dict[str, Any]]:
     return _read_optional(root / f"handout/pages/steps/{stage}.json", _STEPS) or []
 
 
-def _renumbered(root: Path, rung: dict[str, Any]) -> dict[str, Any] | None:
+def _renumbered(root: Path, position: dict[str, Any]) -> dict[str, Any] | None:
     """An upgrade may have added or removed steps, so the title identifies a step. Returns None if the step is gone."""
     has_pages = (root / "handout").is_dir()  # a student's folder has them only in its view
-    titles = [step["title"] for step in read_steps(root if has_pages else FRAMEWORK, rung["stage"])]
+    titles = [step["title"] for step in read_steps(root if has_pages else FRAMEWORK, position["stage"])]
     if not titles:
-        return rung
-    if rung["number"] > rung["steps"]:
-        return rung | {"number": len(titles) + 1, "steps": len(titles)}
-    numbers = [number for number, title in enumerate(titles, 1) if title == rung["title"]]
+        return position
+    if position["number"] > position["steps"]:
+        return position | {"number": len(titles) + 1, "steps": len(titles)}
+    numbers = [number for number, title in enumerate(titles, 1) if title == position["title"]]
     if not numbers:
         return None
-    return rung | {"number": rung["number"] if rung["number"] in numbers else numbers[0], "steps": len(titles)}
+    return position | {"number": position["number"] if position["number"] in numbers else numbers[0], "steps": len(titles)}
 
 
 def _read_optional(path: Path, shape: Any) -> Any:

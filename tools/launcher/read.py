@@ -18,7 +18,7 @@ from handout.problem import Fault, Problem
 from tools.launcher.book.menu import PAST_ALL_STEPS, marks_of_steps, neighbours_of, parts_of, sidebar_of
 from tools.launcher.browser import show_page
 from tools.launcher.call import Call
-from tools.launcher.needed_labs import has_passed_all_steps, read_last_rungs
+from tools.launcher.needed_labs import has_passed_all_steps, read_reached_steps
 from tools.launcher.table import STAFF
 
 _BOOK = Path(__file__).with_name("book")
@@ -51,7 +51,7 @@ def open_page(call: Call) -> None:
 def write_pages(root: Path, out: Path) -> dict[str, str]:
     """Returns the anchor at which each page opens, or "" for its top."""
     chapters = {page: chapter_of(as_unicode(plain_text((root / page).read_bytes()))) for page in _pages_in(root)}
-    labs, rungs = Manifest.read_all(root), read_last_rungs(root)
+    labs, positions = Manifest.read_all(root), read_reached_steps(root)
     template = Template((_BOOK / "page.html").read_text("utf-8"))
     book = {f"{_ASSETS}/{file.name}": read_text(file) for file in (_BOOK / "book.css", _BOOK / "book.js", STYLE)}
     starts = {}
@@ -59,8 +59,8 @@ def write_pages(root: Path, out: Path) -> dict[str, str]:
         name = Path(page).stem
         body = with_live_links(page, chapters, lambda path: _attach(root, page, path, book))
         parts = parts_of(root, labs, chapters, page)
-        is_finished = name not in rungs and has_passed_all_steps(root, name)
-        marks = marks_of_steps(chapter, PAST_ALL_STEPS if is_finished else rungs.get(name, {}).get("rung"))
+        is_finished = name not in positions and has_passed_all_steps(root, name)
+        marks = marks_of_steps(chapter, PAST_ALL_STEPS if is_finished else positions.get(name, {}).get("rung"))
         starts[page] = _start_of(marks)
         book[html_path(page)] = template.substitute(
             title=html.escape(chapter.title or name), assets=address_of(_ASSETS, page), start=starts[page], body=body,

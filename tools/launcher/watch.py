@@ -12,7 +12,7 @@ from handout.problem import FAILED, INTERRUPTED, USAGE
 from tools.launcher.call import Call
 from tools.launcher.hint import show_task_before_build
 from tools.launcher.keys import Keys
-from tools.launcher.needed_labs import read_last_rungs, read_last_runs, stage_named
+from tools.launcher.needed_labs import read_reached_steps, read_last_runs, stage_named
 from tools.launcher.own_code import Versions, read_code, read_own_tests
 from tools.launcher.workspace import Workspace
 
@@ -67,9 +67,9 @@ class Watch:
         with contextlib.suppress(KeyError):
             last = read_last_runs(self._workspace.root)
             failure = last["reported"]
-            # A climb soon reaches the failure anyway. The suite of a test ends in its stage.
+            # A guided test soon reaches the failure anyway. The suite of a test ends in its stage.
             stage = failure["test"].partition(".")[0][-2:]
-            is_climbing = sys.stdout.isatty() and stage in read_last_rungs(self._workspace.root)
+            is_climbing = sys.stdout.isatty() and stage in read_reached_steps(self._workspace.root)
             if failure["test"] in last["failed"] and not is_climbing:
                 isolated = ["--isolated"] if failure.get("isolated") else []
                 return [failure["test"], "--seed", str(failure["seed"]), "--strategy", failure["strategy"], *isolated]

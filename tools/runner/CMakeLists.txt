@@ -18,7 +18,7 @@ endif()
 
 # The library campaign runs tests and counts points. README's first command waits for no other part of the tool.
 file(GLOB commands RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_command.cc coverage/*.cc)
-list(APPEND commands step_progress.cc earlier_stages.cc grader_check.cc isolation.cc ladder.cc last_runs.cc report_additions.cc steps.cc
+list(APPEND commands step_progress.cc earlier_stages.cc grader_check.cc isolation.cc guided_steps.cc last_runs.cc report_additions.cc steps.cc
      step_advice.cc step_code.cc defined_functions.cc passed_steps.cc story_warnings.cc
      last_mistakes.cc document_pictures.cc documents.cc limited_markdown.cc sanitizer_request.cc
      submit_documents.cc submit_note.cc submit_trial.cc test_output.cc system/namespace_filter.cc

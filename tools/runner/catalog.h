@@ -55,7 +55,7 @@ struct Catalog {
   std::vector<Stage> stages;
   std::vector<Test> tests;             // stage by stage, in the programs' order
   Course course;                       // `stages` and `tests` follow it already
-  std::vector<Test> step_checks = {};  // ladder.h explains them
+  std::vector<Test> step_checks = {};  // guided_steps.h explains them
   SeedPlan seed_plan = {};
 };
 

@@ -42,7 +42,7 @@ StoppedRuns RunEarlierStages(const std::vector<Stage>& passed, const Campaign& b
   // These runs must not count for --coverage.
   std::erase_if(campaign.launches,
                 [](const auto& it) { return it.second.kind == Launch::Kind::kCovered; });
-  return ClimbWholeStages(WithoutReports(campaign, site), site);
+  return RunWholeStages(WithoutReports(campaign, site), site);
 }
 
 }  // namespace grading

@@ -9,7 +9,7 @@
 
 #include "runner/campaign.h"
 #include "runner/catalog.h"
-#include "runner/ladder.h"
+#include "runner/guided_steps.h"
 
 namespace grading {
 

@@ -48,11 +48,12 @@ struct FailedSeeds {
 BOOST_DESCRIBE_STRUCT(FailedSeeds, (), (test, strategy, seeds))
 
 // The furthest rung of a stage whose last climb has stopped at a failure. No test result depends on it.
-struct ReachedRung {
-  Rung rung;
+// The names `rung` and `rungs` are the keys of the stored file.
+struct ReachedStep {
+  GuidedStep rung;
   std::string code;  // DigestOfCode() at the last climb
 };
-BOOST_DESCRIBE_STRUCT(ReachedRung, (), (rung, code))
+BOOST_DESCRIBE_STRUCT(ReachedStep, (), (rung, code))
 
 struct LastRuns {
   // Takes the results of a command. `shown` is the failure that it has reported, or null.
@@ -64,7 +65,7 @@ struct LastRuns {
   std::vector<FailedSeeds> failures;  // oldest first; the file also lists their tests as `failed`
   ReportedFailure reported;
   std::vector<TestedStage> stages;
-  std::vector<ReachedRung> rungs;
+  std::vector<ReachedStep> rungs;
 };
 BOOST_DESCRIBE_STRUCT(LastRuns, (), (failures, reported, stages, rungs))
 

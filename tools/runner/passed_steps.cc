@@ -60,11 +60,11 @@ std::string ChangesRow(std::vector<std::string> names) {
   return absl::StrCat("Changed since then: ", absl::StrJoin(names, ", "), more, ".\n");
 }
 
-// Up to release 0.22.0, only last.json had the place of the last climb.
-std::vector<PassedStep> StepsBeforeLastRung(const Site& site, const std::string& stage,
-                                            const std::vector<PageStep>& steps) {
+// Up to release 0.22.0, only last.json had the place of the last guided test.
+std::vector<PassedStep> StepsBeforeWholeStage(const Site& site, const std::string& stage,
+                                              const std::vector<PageStep>& steps) {
   std::vector<PassedStep> passed;
-  for (const ReachedRung& last : ReadLastRuns(site).rungs) {
+  for (const ReachedStep& last : ReadLastRuns(site).rungs) {
     const auto end = std::ranges::find(steps, last.rung.title, &PageStep::title);
     const bool is_gone = end == steps.end() && !last.rung.is_whole_stage();
     if (last.rung.stage != stage || is_gone) continue;
@@ -81,7 +81,7 @@ PassedSteps::PassedSteps(const Site& site, const std::string& stage, const Texts
       code_(DigestsOfFunctions(files)) {
   const absl::StatusOr<std::string> text = ReadTextFile(path_);
   if (!text.ok()) {
-    passed_ = StepsBeforeLastRung(site, stage, steps_);
+    passed_ = StepsBeforeWholeStage(site, stage, steps_);
   } else if (auto json = labgob::ParseJson(*text); json.ok()) {
     passed_ = labgob::FromJson<std::vector<PassedStep>>(*std::move(json)).value_or(passed_);
   }
@@ -93,7 +93,7 @@ const PassedStep* PassedSteps::Find(int64_t number) const {
   return step == passed_.end() ? nullptr : &*step;
 }
 
-std::string PassedSteps::PraiseRow(const Rung& reached) const {
+std::string PassedSteps::PraiseRow(const GuidedStep& reached) const {
   const int64_t last = std::min<int64_t>(reached.checked, std::ssize(steps_));
   int64_t first = last + 1;
   while (first > 1 && Find(first - 1) == nullptr) --first;
@@ -102,11 +102,11 @@ std::string PassedSteps::PraiseRow(const Rung& reached) const {
   return absl::StrCat("Well done: step ", last, " (", steps_[last - 1].title, ") passes.\n");
 }
 
-ClimbNews PassedSteps::NewsAt(const Rung& reached) const {
+StepNews PassedSteps::NewsAt(const GuidedStep& reached) const {
   const PassedStep* const passed = Find(reached.number);
   if (passed == nullptr) return {.furthest = reached, .rows = PraiseRow(reached)};
 
-  Rung furthest = reached;
+  GuidedStep furthest = reached;
   while (Find(furthest.number) != nullptr) furthest.checked = furthest.number++;
   furthest.title = furthest.number > std::ssize(steps_) ? "" : steps_[furthest.number - 1].title;
   std::string rows = absl::StrCat(PlaceOf(furthest), ": step ", reached.number,
@@ -115,7 +115,7 @@ ClimbNews PassedSteps::NewsAt(const Rung& reached) const {
   return {.furthest = furthest, .has_passed_before = true, .rows = rows};
 }
 
-void PassedSteps::Remember(const Rung& reached) {
+void PassedSteps::Remember(const GuidedStep& reached) {
   for (int64_t at = 0; at < std::min<int64_t>(reached.number - 1, std::ssize(steps_)); ++at) {
     std::erase_if(passed_, [&](const PassedStep& it) { return it.title == steps_[at].title; });
     passed_.push_back({steps_[at].title, code_});

@@ -33,9 +33,9 @@ struct PassedStep {
 };
 BOOST_DESCRIBE_STRUCT(PassedStep, (), (title, code))
 
-// What the earlier climbs say about the rung at which this one has stopped.
-struct ClimbNews {
-  Rung furthest;
+// What the earlier tests say about the step at which this one has stopped.
+struct StepNews {
+  GuidedStep furthest;
   bool has_passed_before = false;
   std::string rows = {};  // praise for newly finished steps, or the changes since the step passed
 };
@@ -45,15 +45,15 @@ class PassedSteps {
   // `files` are from FilesOfLab().
   PassedSteps(const Site& site, const std::string& stage, const Texts& files);
 
-  ClimbNews NewsAt(const Rung& reached) const;
+  StepNews NewsAt(const GuidedStep& reached) const;
 
-  // Notes that the steps before this rung pass. Does nothing if the tree cannot be written.
-  void Remember(const Rung& reached);
+  // Notes that the steps before this step pass. Does nothing if the tree cannot be written.
+  void Remember(const GuidedStep& reached);
 
  private:
   // Null if the step with this number has never passed.
   const PassedStep* Find(int64_t number) const;
-  std::string PraiseRow(const Rung& reached) const;
+  std::string PraiseRow(const GuidedStep& reached) const;
 
   const std::string path_;
   const std::vector<PageStep> steps_;

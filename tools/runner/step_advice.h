@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// What the last screen tells a student whose climb has stopped at a step.
+// What the last screen tells a student whose test has stopped at a step.
 
 #ifndef RAFTLAB_RUNNER_STEP_ADVICE_H_
 #define RAFTLAB_RUNNER_STEP_ADVICE_H_

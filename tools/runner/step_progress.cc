@@ -22,15 +22,15 @@ struct FirstVisit {
   std::string code;
 };
 
-std::string PathOfProgress(const Site& site, const Rung& rung) {
-  return absl::StrCat(ProgressFolder(site), "/arrival-", rung.stage);
+std::string PathOfProgress(const Site& site, const GuidedStep& position) {
+  return absl::StrCat(ProgressFolder(site), "/arrival-", position.stage);
 }
 
-FirstVisit FurthestProgress(const Site& site, const Rung& rung) {
-  std::istringstream text(ReadTextFile(PathOfProgress(site, rung)).value_or(""));
+FirstVisit FurthestProgress(const Site& site, const GuidedStep& position) {
+  std::istringstream text(ReadTextFile(PathOfProgress(site, position)).value_or(""));
   FirstVisit progress;
   const bool is_readable = static_cast<bool>(text >> progress.number >> progress.code);
-  return is_readable && progress.number <= rung.steps + 1 ? progress : FirstVisit();
+  return is_readable && progress.number <= position.steps + 1 ? progress : FirstVisit();
 }
 
 struct FileAtStart {
@@ -53,37 +53,39 @@ Texts FilesAtStart(const Site& site, const std::string& stage) {
 
 // The student has got here without a test on the way, so only the files can tell whether the step is begun.
 // For a step with stubs, step_advice.cc looks at those.
-StepProgress ProgressByLeap(const Site& site, const Rung& rung, const Texts& files) {
-  std::vector<PageStep> steps = ReadSteps(site.root, rung.stage).value_or(std::vector<PageStep>());
-  if (rung.number > std::ssize(steps)) return StepProgress::kByLeap;
-  const PageStep step = steps[rung.number - 1];
-  steps.resize(rung.number - 1);
-  const bool is_untouched = step.introduces.empty() &&
-                            IsUntouchedSince(FilesAtStart(site, rung.stage), files, step, steps);
+StepProgress ProgressByLeap(const Site& site, const GuidedStep& position, const Texts& files) {
+  std::vector<PageStep> steps =
+      ReadSteps(site.root, position.stage).value_or(std::vector<PageStep>());
+  if (position.number > std::ssize(steps)) return StepProgress::kByLeap;
+  const PageStep step = steps[position.number - 1];
+  steps.resize(position.number - 1);
+  const bool is_untouched =
+      step.introduces.empty() &&
+      IsUntouchedSince(FilesAtStart(site, position.stage), files, step, steps);
   return is_untouched ? StepProgress::kJustNow : StepProgress::kByLeap;
 }
 
 }  // namespace
 
-StepProgress ProgressAt(const Site& site, const Rung& rung, const std::string& code,
+StepProgress ProgressAt(const Site& site, const GuidedStep& position, const std::string& code,
                         const Texts& files) {
   constexpr int64_t kNearby = 2;  // one step's code often satisfies the next one, too
   if (code.empty()) return StepProgress::kLongAgo;  // the tool was started without the launcher
-  const FirstVisit furthest = FurthestProgress(site, rung);
-  if (rung.number >= furthest.number && code == furthest.code) return StepProgress::kJustNow;
-  if (rung.number <= furthest.number) return StepProgress::kLongAgo;
+  const FirstVisit furthest = FurthestProgress(site, position);
+  if (position.number >= furthest.number && code == furthest.code) return StepProgress::kJustNow;
+  if (position.number <= furthest.number) return StepProgress::kLongAgo;
   const bool has_edited_untested = furthest.number == 0 && !furthest.code.empty();
-  if (has_edited_untested && rung.number == 1) return StepProgress::kLongAgo;
-  const bool is_nearby = !has_edited_untested && rung.number - furthest.number <= kNearby;
-  return is_nearby ? StepProgress::kJustNow : ProgressByLeap(site, rung, files);
+  if (has_edited_untested && position.number == 1) return StepProgress::kLongAgo;
+  const bool is_nearby = !has_edited_untested && position.number - furthest.number <= kNearby;
+  return is_nearby ? StepProgress::kJustNow : ProgressByLeap(site, position, files);
 }
 
-void RememberProgress(const Site& site, const Rung& rung, const std::string& code,
+void RememberProgress(const Site& site, const GuidedStep& position, const std::string& code,
                       const Texts& files) {
-  if (code.empty() || rung.number <= FurthestProgress(site, rung).number) return;
-  const bool has_begun = ProgressAt(site, rung, code, files) != StepProgress::kJustNow;
-  WriteReport(PathOfProgress(site, rung),
-              absl::StrCat(rung.number, " ", has_begun ? "-" : code, "\n"))
+  if (code.empty() || position.number <= FurthestProgress(site, position).number) return;
+  const bool has_begun = ProgressAt(site, position, code, files) != StepProgress::kJustNow;
+  WriteReport(PathOfProgress(site, position),
+              absl::StrCat(position.number, " ", has_begun ? "-" : code, "\n"))
       .IgnoreError();
 }
 

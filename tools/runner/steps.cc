@@ -39,10 +39,10 @@ absl::StatusOr<std::vector<PageStep>> ReadSteps(const std::string& root, const s
                                                  ". To test without the steps, add --all."));
 }
 
-std::string PlaceOf(const Rung& rung) {
-  if (rung.is_whole_stage()) return rung.stage + ", after the last step";
-  return absl::StrCat(rung.stage, ", step ", rung.number, " of ", rung.steps, " (", rung.title,
-                      ")");
+std::string PlaceOf(const GuidedStep& position) {
+  if (position.is_whole_stage()) return position.stage + ", after the last step";
+  return absl::StrCat(position.stage, ", step ", position.number, " of ", position.steps, " (",
+                      position.title, ")");
 }
 
 std::string TaskText(const PageStep& step, const std::string& stage) {

@@ -33,8 +33,8 @@ BOOST_DESCRIBE_STRUCT(PageStep, (), (title, text, passes, introduces, changes, u
 // Empty if the tree has no steps for the stage.
 absl::StatusOr<std::vector<PageStep>> ReadSteps(const std::string& root, const std::string& stage);
 
-// A place on the ladder of a stage (ladder.h).
-struct Rung {
+// A step of a stage, or the whole stage after its last step (guided_steps.h).
+struct GuidedStep {
   bool is_whole_stage() const { return number > steps; }
 
   std::string stage;
@@ -43,10 +43,10 @@ struct Rung {
   int64_t checked = 0;  // the last earlier step that has checks, or 0
   std::string title;
 };
-BOOST_DESCRIBE_STRUCT(Rung, (), (stage, number, steps, checked, title))
+BOOST_DESCRIBE_STRUCT(GuidedStep, (), (stage, number, steps, checked, title))
 
 // As in "2B, step 3 of 6 (committing)".
-std::string PlaceOf(const Rung& rung);
+std::string PlaceOf(const GuidedStep& position);
 
 // The step's text for a terminal, and where its page explains it.
 std::string TaskText(const PageStep& step, const std::string& stage);

@@ -9,9 +9,9 @@
 #include "runner/coverage/coverage.h"
 #include "runner/earlier_stages.h"
 #include "runner/grader_check.h"
+#include "runner/guided_steps.h"
 #include "runner/hopeless.h"
 #include "runner/isolation.h"
-#include "runner/ladder.h"
 #include "runner/last_mistakes.h"
 #include "runner/last_runs.h"
 #include "runner/passed_steps.h"
@@ -82,7 +82,7 @@ bool MaySkipTests(const CampaignOptions& options) {
   return !WantsAllSeeds(options) && !WritesReports(options);
 }
 
-bool WantsLadder(const CampaignOptions& options) {
+bool WantsGuidedSteps(const CampaignOptions& options) {
   if (options.all || options.failed) return false;
   return HasShortOutput(options) && MaySkipTests(options);
 }
@@ -90,8 +90,9 @@ bool WantsLadder(const CampaignOptions& options) {
 // The test programs read this variable when they explain a failure (sim/world/excuses.cc).
 constexpr char kUnfinishedStage[] = "RAFTLAB_UNFINISHED_STAGE";
 
-void NameUnfinishedStage(const Rung& rung) {
-  if (rung.number < rung.steps) setenv(kUnfinishedStage, rung.stage.c_str(), /*overwrite=*/1);
+void NameUnfinishedStage(const GuidedStep& position) {
+  if (position.number < position.steps)
+    setenv(kUnfinishedStage, position.stage.c_str(), /*overwrite=*/1);
 }
 
 // One pass of `./lab test`: selects the tests, runs them, and reports and stores their results.
@@ -110,12 +111,12 @@ class TestPass {
     if (!is_repeat) Print(RemarksOfBuild(campaign_, site_));
     RETURN_IF_ERROR(PrepareLaunches());
     ASSIGN_OR_RETURN(ReportFiles files, ReportFiles::Open(options_));
-    if (ladder_.has_value()) {
-      Climb(*ladder_);
+    if (guided_steps_.has_value()) {
+      RunGuided(*guided_steps_);
     } else {
       RunSelectedTests();
     }
-    if (ladder_.has_value() && was_interrupted_early()) {
+    if (guided_steps_.has_value() && was_interrupted_early()) {
       Print("The test was interrupted before it had a result.\n");
       return ExitCodeOf(outcome_.results);
     }
@@ -162,8 +163,8 @@ class TestPass {
     } else {
       ASSIGN_OR_RETURN(campaign_.tests, SelectInCatalog(catalog_, options_.names));
     }
-    if (site_.IsStudents() && WantsLadder(options_)) {
-      ASSIGN_OR_RETURN(ladder_, Ladder::Find(site_, catalog_, options_.names));
+    if (site_.IsStudents() && WantsGuidedSteps(options_)) {
+      ASSIGN_OR_RETURN(guided_steps_, GuidedSteps::Find(site_, catalog_, options_.names));
     }
     campaign_.Follow(catalog_);
     campaign_.prints_table = !HasShortOutput(options_);
@@ -206,33 +207,35 @@ class TestPass {
     outcome_.was_cut_short = WasCutShort(watched, outcome_.results);
   }
 
-  void Climb(const Ladder& ladder) {
-    if (!StopsAtStep(ladder)) {
+  void RunGuided(const GuidedSteps& guided_steps) {
+    if (!StopsAtStep(guided_steps)) {
       campaign_.tests = SimplestFirst(campaign_.tests, costs_);
-      StoppedRuns runs = ClimbWholeStages(campaign_, site_);
+      StoppedRuns runs = RunWholeStages(campaign_, site_);
       outcome_.results = std::move(runs.results);
-      if (runs.stopped_by.has_value()) StopAt(ladder.LastRungOf(runs.stopped_by->stage));
+      if (runs.stopped_by.has_value()) StopAt(guided_steps.WholeStageOf(runs.stopped_by->stage));
     }
-    outcome_.was_cut_short = outcome_.rung.has_value() || WasCutShort(campaign_, outcome_.results);
+    outcome_.was_cut_short =
+        outcome_.position.has_value() || WasCutShort(campaign_, outcome_.results);
   }
 
-  void StopAt(const Rung& rung) {
-    outcome_.rung = rung;
-    outcome_.news = {.furthest = rung};
-    if (HasMemory(rung.stage))
-      outcome_.news = PassedSteps(site_, rung.stage, FilesOfStage(rung.stage)).NewsAt(rung);
+  void StopAt(const GuidedStep& position) {
+    outcome_.position = position;
+    outcome_.news = {.furthest = position};
+    if (HasMemory(position.stage))
+      outcome_.news =
+          PassedSteps(site_, position.stage, FilesOfStage(position.stage)).NewsAt(position);
   }
 
   // If a step fails, the campaign shrinks to the failed run.
-  bool StopsAtStep(const Ladder& ladder) {
-    std::optional<FailingStep> step = ladder.ClimbSteps(campaign_, site_);
+  bool StopsAtStep(const GuidedSteps& guided_steps) {
+    std::optional<FailingStep> step = guided_steps.CheckSteps(campaign_, site_);
     if (!step.has_value()) return false;
     std::pair<Job, tests::Answer> answered;
     Campaign repeat = step->repeat;
     repeat.on_answer = [&answered](const Job& job, const tests::Answer& answer) {
       answered = {job, answer};
     };
-    NameUnfinishedStage(step->rung);
+    NameUnfinishedStage(step->position);
     outcome_.results = RunCampaign(repeat, site_);
     if (!ConfirmFailure(*step, &outcome_.results)) {
       unsetenv(kUnfinishedStage);
@@ -244,12 +247,12 @@ class TestPass {
     if (outcome_.results.tests.front().runs.front().LastVerdict() != Verdict::kNondeterministic)
       check_.Note(answered.first, answered.second);
     check_.UpholdUnrepeatableFailure();
-    StopAt(step->rung);
+    StopAt(step->position);
     failing_step_ = step->step;
     // A crash names its own line, and a step that has passed names the changes. Neither needs more.
     const bool has_crashed = outcome_.results.tests.front().Count(Verdict::kCrash) > 0;
-    if (step->rung.checked == 0 && !has_crashed && !outcome_.news.has_passed_before)
-      outcome_.earlier_rung = FindEarlierFailure(step->rung.stage, campaign_, site_, catalog_);
+    if (step->position.checked == 0 && !has_crashed && !outcome_.news.has_passed_before)
+      outcome_.earlier_step = FindEarlierFailure(step->position.stage, campaign_, site_, catalog_);
     return true;
   }
 
@@ -263,23 +266,23 @@ class TestPass {
     if (failing_step_.has_value()) {
       std::erase_if(outcome_.causes, [this](const Cause& cause) {
         const bool ends_run = cause.tests.front().losses > 0;
-        return !ends_run && MayAwaitLaterStep(cause.first(), *outcome_.rung);
+        return !ends_run && MayAwaitLaterStep(cause.first(), *outcome_.position);
       });
     }
     Run* const shown = const_cast<Run*>(outcome_.shown());  // it is in our results
     if (shown == nullptr) return;
     outcome_.story = CompleteReport(campaign_, site_, shown);
     if (!failing_step_.has_value()) return;
-    const Rung& rung = *outcome_.rung;
-    const Texts files = FilesOfStage(rung.stage);
-    const StepProgress progress = ProgressAt(site_, rung, CodeOfStage(rung.stage), files);
-    outcome_.advice = AdviceFor(*failing_step_, rung.stage, progress, *shown, files, site_);
+    const GuidedStep& position = *outcome_.position;
+    const Texts files = FilesOfStage(position.stage);
+    const StepProgress progress = ProgressAt(site_, position, CodeOfStage(position.stage), files);
+    outcome_.advice = AdviceFor(*failing_step_, position.stage, progress, *shown, files, site_);
   }
 
-  // A failing rung shows no points, so it only needs to know that the grader sees its failure, too.
+  // A failing step shows no points, so it only needs to know that the grader sees its failure, too.
   void CheckAt(CheckTime time) {
     if (time != check_time_) return;
-    if (outcome_.rung.has_value()) check_.ForgetPassingRuns();
+    if (outcome_.position.has_value()) check_.ForgetPassingRuns();
     if (checks_grader()) check_.Check(outcome_.shown());
   }
 
@@ -298,16 +301,16 @@ class TestPass {
   // False if the tool was started without the launcher.
   bool HasMemory(const std::string& stage) const { return !CodeOfStage(stage).empty(); }
 
-  void RememberClimb(const Rung& rung) const {
-    if (!HasMemory(rung.stage)) return;
-    const Texts files = FilesOfStage(rung.stage);
-    RememberProgress(site_, rung, CodeOfStage(rung.stage), files);
-    PassedSteps(site_, rung.stage, files).Remember(rung);
+  void RememberSteps(const GuidedStep& position) const {
+    if (!HasMemory(position.stage)) return;
+    const Texts files = FilesOfStage(position.stage);
+    RememberProgress(site_, position, CodeOfStage(position.stage), files);
+    PassedSteps(site_, position.stage, files).Remember(position);
   }
 
-  // A new climb, or a pass of the whole stage, outdates the stage's rung and its failed step checks.
-  void ForgetClimb(const std::string& stage, LastRuns* last) const {
-    std::erase_if(last->rungs, [&](const ReachedRung& it) { return it.rung.stage == stage; });
+  // A new guided test, or a pass of the whole stage, outdates the stage's position and its failed step checks.
+  void ForgetSteps(const std::string& stage, LastRuns* last) const {
+    std::erase_if(last->rungs, [&](const ReachedStep& it) { return it.rung.stage == stage; });
     for (const Test& check : catalog_.step_checks) {
       if (check.stage != stage) continue;
       std::erase_if(last->failures, [&](const FailedSeeds& it) { return it.test == check.name; });
@@ -316,16 +319,16 @@ class TestPass {
 
   void RememberRuns() {
     LastRuns last = ReadLastRuns(site_);
-    if (outcome_.rung.has_value()) {
-      const Rung& rung = *outcome_.rung;
-      ForgetClimb(rung.stage, &last);
-      last.rungs.push_back({outcome_.news.furthest, CodeOfStage(rung.stage)});
-      RememberClimb(rung);
+    if (outcome_.position.has_value()) {
+      const GuidedStep& position = *outcome_.position;
+      ForgetSteps(position.stage, &last);
+      last.rungs.push_back({outcome_.news.furthest, CodeOfStage(position.stage)});
+      RememberSteps(position);
     }
     for (const StageScore& score : outcome_.scores.stages) {
       const std::string& stage = score.stage.name;
-      if (ladder_.has_value() || score.points == score.possible) ForgetClimb(stage, &last);
-      if (ladder_.has_value()) RememberClimb(ladder_->LastRungOf(stage));
+      if (guided_steps_.has_value() || score.points == score.possible) ForgetSteps(stage, &last);
+      if (guided_steps_.has_value()) RememberSteps(guided_steps_->WholeStageOf(stage));
       std::erase_if(last.stages, [&](const TestedStage& old) { return old.name == stage; });
       const int64_t seeds = campaign_.is_planned ? 0 : std::ssize(outcome_.results.seeds);
       last.stages.push_back({stage, ShownPoints(score), score.possible, seeds, CodeOfStage(stage)});
@@ -360,7 +363,7 @@ class TestPass {
   Catalog catalog_;
   std::vector<UsualCost> costs_;
   Campaign campaign_;
-  std::optional<Ladder> ladder_;
+  std::optional<GuidedSteps> guided_steps_;
   std::optional<PageStep> failing_step_;
   std::map<std::string, Isolation> isolations_;  // by program
   GraderCheck check_;

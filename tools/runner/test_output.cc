@@ -75,9 +75,9 @@ Results WithoutStepChecks(Results results, const Catalog& catalog) {
 
 // After a step has failed again, the row above has the student's own place.
 std::string PlaceOfFailure(const TestOutcome& outcome) {
-  const Rung& rung = *outcome.rung;
-  if (!outcome.news.has_passed_before) return PlaceOf(rung);
-  return absl::StrCat("Step ", rung.number, " (", rung.title, ")");
+  const GuidedStep& position = *outcome.position;
+  if (!outcome.news.has_passed_before) return PlaceOf(position);
+  return absl::StrCat("Step ", position.number, " (", position.title, ")");
 }
 
 std::string TaskRows(const TestOutcome& outcome) {
@@ -86,12 +86,12 @@ std::string TaskRows(const TestOutcome& outcome) {
                       outcome.advice.task, "\n");
 }
 
-std::string EarlierRungRow(const TestOutcome& outcome) {
-  const std::optional<Rung>& rung = outcome.earlier_rung;
-  if (!rung.has_value() || QuotesWrongLine(outcome.story)) return "";
-  return absl::StrCat("Step ", rung->number, " of ", rung->stage,
+std::string EarlierStepRow(const TestOutcome& outcome) {
+  const std::optional<GuidedStep>& position = outcome.earlier_step;
+  if (!position.has_value() || QuotesWrongLine(outcome.story)) return "";
+  return absl::StrCat("Step ", position->number, " of ", position->stage,
                       " fails too, and may be the cause: ", tests::LabCommand(), " test ",
-                      rung->stage, "\n");
+                      position->stage, "\n");
 }
 
 // Puts the items side by side, and never breaks a command in two.
@@ -220,9 +220,9 @@ void TestOutput::PrintEnd() const {
 std::string TestOutput::LastScreen() const {
   if (!outcome.advice.needs_story) return TaskScreen();
   const std::string& stage = outcome.causes.front().tests.front().test->test.stage;
-  const std::string place = outcome.rung.has_value() ? PlaceOfFailure(outcome)
-                            : stage == kOwnStage     ? ""
-                                                     : stage;
+  const std::string place = outcome.position.has_value() ? PlaceOfFailure(outcome)
+                            : stage == kOwnStage         ? ""
+                                                         : stage;
   return ScreenText({.results = outcome.results,
                      .sheet = outcome.scores,
                      .causes = outcome.causes,
@@ -243,7 +243,7 @@ std::string TestOutput::TaskScreen() const {
 }
 
 std::string TestOutput::ProgressRows() const {
-  if (outcome.rung.has_value()) return TaskRows(outcome);
+  if (outcome.position.has_value()) return TaskRows(outcome);
   std::string rows = MarkingsText(catalog.course, campaign.tests);
   if (outcome.has_flood) rows += kFloodText;
   if (!outcome.was_cut_short && campaign.own_seeds.empty())
@@ -264,24 +264,25 @@ std::string TestOutput::WarningRows() const {
 std::string TestOutput::RetestRows() const {
   const Cause& cause = outcome.causes.front();
   const Test& test = cause.tests.front().test->test;
-  const std::optional<Rung>& rung = outcome.rung;
+  const std::optional<GuidedStep>& position = outcome.position;
   const std::string lab = tests::LabCommand();
-  const std::string name = rung.has_value()          ? rung->stage
+  const std::string name = position.has_value()      ? position->stage
                            : test.stage == kOwnStage ? test.name
                                                      : test.stage;
-  const bool is_step = rung.has_value() && !rung->is_whole_stage();
+  const bool is_step = position.has_value() && !position->is_whole_stage();
   const bool is_unwritten = is_step && !outcome.advice.needs_story;
-  const std::string task = is_unwritten ? absl::StrCat("write step ", rung->number) : "fix this";
+  const std::string task =
+      is_unwritten ? absl::StrCat("write step ", position->number) : "fix this";
   const std::string retest = std::getenv("RAFTLAB_WATCHING") != nullptr
                                  ? " and save"
                                  : absl::StrCat(", then run ", lab, " test ", name,
                                                 cause.first().isolated ? " --isolated" : "",
-                                                rung.has_value() ? "" : " --failed");
+                                                position.has_value() ? "" : " --failed");
   std::vector<std::string> commands = {absl::StrCat("Next: ", task, retest),
                                        absl::StrCat("Whole report: ", lab, " report")};
   if (is_step)
     commands.push_back(OtherCurrentStage(name) ? "Hints: ./lab hint " + name : "Hints: ./lab hint");
-  return EarlierRungRow(outcome) + RowsOf(commands);
+  return EarlierStepRow(outcome) + RowsOf(commands);
 }
 
 std::string TestOutput::LongText() const {

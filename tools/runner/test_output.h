@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "runner/campaign.h"
-#include "runner/ladder.h"
+#include "runner/guided_steps.h"
 #include "runner/passed_steps.h"
 #include "runner/step_advice.h"
 #include "runner/steps.h"
@@ -25,10 +25,10 @@ struct TestOutcome {
   int ExitCode() const;
 
   Results results;
-  std::optional<Rung> rung;          // where a climb has stopped
-  std::optional<Rung> earlier_rung;  // a step of an earlier stage that fails, too
-  StepAdvice advice;                 // if `rung` is a step
-  ClimbNews news;                    // if there is a `rung`
+  std::optional<GuidedStep> position;      // where a guided test has stopped
+  std::optional<GuidedStep> earlier_step;  // a step of an earlier stage that fails, too
+  StepAdvice advice;                       // if `position` is a step
+  StepNews news;                           // if there is a `position`
   bool was_cut_short = false;
   bool has_flood = false;
   std::vector<Stage> whole;            // the stages of which all tests have run to their end

@@ -14,7 +14,7 @@ from handout.step_solution import Step, given_away, listing_of, pieces_by_step, 
 from tools.install.folder.labs import course_in
 from tools.install.folder.record import CLONE, RAFTLAB, STAFF_PACKAGE, read_record
 from tools.launcher.call import Call
-from tools.launcher.needed_labs import read_last_rungs, read_last_runs
+from tools.launcher.needed_labs import read_reached_steps, read_last_runs
 
 IN_A_COURSE = "our solutions are not available in a folder that follows a course, because the course grades this work."
 _HOW_TO_READ = 'Follow the lines with ">>>". "Replace" replaces each function, type or field of the same name.'
@@ -85,7 +85,7 @@ def _choice(typed: str, folder: Path | None, labs: list[Lab]) -> tuple[str, int 
 
 def _current_step(folder: Path, stage: str) -> int | None:
     """Returns where the last test stopped, or None if it got past the last step."""
-    if reached := read_last_rungs(folder).get(stage):
+    if reached := read_reached_steps(folder).get(stage):
         number: int = reached["rung"]["number"]
         return number if number <= reached["rung"]["steps"] else None
     scores = [it for it in read_last_runs(folder).get("stages", []) if it["name"] == stage]

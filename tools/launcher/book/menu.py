@@ -14,7 +14,7 @@ from handout.chapter_links import address_of, html_path
 from handout.manifest import Manifest
 from handout.manual.contents import TITLES
 
-PAST_ALL_STEPS = {"number": 1, "steps": 0}  # the rung of a finished stage
+PAST_ALL_STEPS = {"number": 1, "steps": 0}  # the position of a finished stage
 _PAGES = "handout/pages/"
 _STEP = re.compile(r"Step \d+: (.*)")
 
@@ -55,16 +55,16 @@ def parts_of(root: Path, labs: list[Manifest], chapters: Mapping[str, Chapter], 
     return [part for part in parts if part.entries]
 
 
-def marks_of_steps(chapter: Chapter, rung: Mapping[str, Any] | None) -> dict[str, str]:
-    """Maps the anchors of steps to "done" or "current". `rung` is the furthest step that a test has reached."""
-    if rung is None:
+def marks_of_steps(chapter: Chapter, position: Mapping[str, Any] | None) -> dict[str, str]:
+    """Maps the anchors of steps to "done" or "current". `position` is the furthest step that a test has reached."""
+    if position is None:
         return {}
     steps = [heading for heading in chapter.headings if _STEP.fullmatch(heading.title)]
-    if rung["number"] > rung["steps"]:
+    if position["number"] > position["steps"]:
         return {step.anchor: "done" for step in steps}
     # An upgrade may renumber the steps, so the title decides.
     for at, step in enumerate(steps):
-        if step.title.partition(": ")[2].lower() == rung["title"].lower():
+        if step.title.partition(": ")[2].lower() == position["title"].lower():
             return {earlier.anchor: "done" for earlier in steps[:at]} | {step.anchor: "current"}
     return {}
 

@@ -1,14 +1,14 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The ladder of a stage has a rung for each step of its page (steps.h), and the whole stage as its last
-// rung. `./lab test` climbs it until the first failure. That failure depends only on the student's
+// The guided steps of a stage are those of its page (steps.h), followed by the whole stage.
+// `./lab test` checks them in order, until the first failure. That failure depends only on the student's
 // files, and neither on earlier commands nor on the number of jobs.
 //
 // A step is checked by graded tests, or by *step checks*: tests of a suite such as Step2A, with 0 points,
 // in a file *_steps_test.cc. They can be run and replayed by name, but are in no stage's list of tests.
 
-#ifndef RAFTLAB_RUNNER_LADDER_H_
-#define RAFTLAB_RUNNER_LADDER_H_
+#ifndef RAFTLAB_RUNNER_GUIDED_STEPS_H_
+#define RAFTLAB_RUNNER_GUIDED_STEPS_H_
 
 #include <optional>
 #include <string>
@@ -22,7 +22,7 @@
 namespace grading {
 
 struct FailingStep {
-  Rung rung;
+  GuidedStep position;
   PageStep step;
   Run failure;      // without a report
   Campaign repeat;  // has only the failed run, and obtains its report
@@ -33,26 +33,26 @@ struct FailingStep {
 // run has only suffered from a busy machine, or because the repeat was cut short.
 bool ConfirmFailure(const FailingStep& step, Results* repeated);
 
-// True for a violation that the ladder tolerates on this rung, because a later step may repair it.
-bool MayAwaitLaterStep(const Run& violation, const Rung& rung);
+// True for a violation that is tolerated at this step, because a later step may repair it.
+bool MayAwaitLaterStep(const Run& violation, const GuidedStep& position);
 
-class Ladder {
+class GuidedSteps {
  public:
   // Returns nothing unless `names` are stages, of which the last has steps. No name means all stages.
-  static absl::StatusOr<std::optional<Ladder>> Find(const Site& site, const Catalog& catalog,
-                                                    const std::vector<std::string>& names);
+  static absl::StatusOr<std::optional<GuidedSteps>> Find(const Site& site, const Catalog& catalog,
+                                                         const std::vector<std::string>& names);
 
   // Runs the checks step by step, with the jobs, strategy and launches of `base`. A violation that does
   // not end its run is tolerated, because a later step may repair it. Of a step's failures, a crash
   // is preferred. Also returns nothing after an interrupt or a fault of the framework.
-  std::optional<FailingStep> ClimbSteps(const Campaign& base, const Site& site) const;
+  std::optional<FailingStep> CheckSteps(const Campaign& base, const Site& site) const;
 
-  // REQUIRES: the stage is one of the ladder's.
-  const Rung& LastRungOf(const std::string& stage) const;
+  // REQUIRES: the stage is one of those that were found.
+  const GuidedStep& WholeStageOf(const std::string& stage) const;
 
  private:
   struct CheckedStep {
-    Rung rung;
+    GuidedStep position;
     PageStep step;
     std::vector<Test> checks;
   };
@@ -61,12 +61,12 @@ class Ladder {
                 const std::vector<PageStep>& steps);
 
   std::vector<CheckedStep> steps_;
-  std::vector<Rung> last_rungs_;
+  std::vector<GuidedStep> whole_stages_;
 };
 
-// Climbs the stages of the same lab that come before this one, and returns their first failing step.
-std::optional<Rung> FindEarlierFailure(const std::string& stage, const Campaign& base,
-                                       const Site& site, const Catalog& catalog);
+// Checks the stages of the same lab that come before this one, and returns their first failing step.
+std::optional<GuidedStep> FindEarlierFailure(const std::string& stage, const Campaign& base,
+                                             const Site& site, const Catalog& catalog);
 
 // A report costs several times as much as its run, and only one is shown.
 Campaign WithoutReports(Campaign campaign, const Site& site);
@@ -76,9 +76,9 @@ struct StoppedRuns {
   std::optional<Test> stopped_by;  // if set, the results end with a failed run of this test
 };
 
-// Runs the last rung until a graded test fails. A student's own test does not hold back the score.
-StoppedRuns ClimbWholeStages(const Campaign& campaign, const Site& site);
+// Runs the whole stages until a graded test fails. A student's own test does not hold back the score.
+StoppedRuns RunWholeStages(const Campaign& campaign, const Site& site);
 
 }  // namespace grading
 
-#endif  // RAFTLAB_RUNNER_LADDER_H_
+#endif  // RAFTLAB_RUNNER_GUIDED_STEPS_H_

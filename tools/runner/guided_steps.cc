@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "runner/ladder.h"
+#include "runner/guided_steps.h"
 
 #include <algorithm>
 #include <functional>
@@ -152,33 +152,34 @@ Campaign WithoutReports(Campaign campaign, const Site& site) {
   return campaign;
 }
 
-absl::StatusOr<std::optional<Ladder>> Ladder::Find(const Site& site, const Catalog& catalog,
-                                                   const std::vector<std::string>& names) {
-  Ladder ladder;
+absl::StatusOr<std::optional<GuidedSteps>> GuidedSteps::Find(
+    const Site& site, const Catalog& catalog, const std::vector<std::string>& names) {
+  GuidedSteps guided_steps;
   for (const std::string& stage : NamedStages(catalog, names)) {
     ASSIGN_OR_RETURN(const auto steps, ReadSteps(site.root, stage));
-    ladder.AddStage(catalog, stage, steps);
+    guided_steps.AddStage(catalog, stage, steps);
   }
-  if (ladder.last_rungs_.empty() || ladder.last_rungs_.back().steps == 0) return std::nullopt;
-  return ladder;
+  if (guided_steps.whole_stages_.empty() || guided_steps.whole_stages_.back().steps == 0)
+    return std::nullopt;
+  return guided_steps;
 }
 
-void Ladder::AddStage(const Catalog& catalog, const std::string& stage,
-                      const std::vector<PageStep>& steps) {
-  Rung rung = {.stage = stage, .number = 1, .steps = std::ssize(steps)};
+void GuidedSteps::AddStage(const Catalog& catalog, const std::string& stage,
+                           const std::vector<PageStep>& steps) {
+  GuidedStep position = {.stage = stage, .number = 1, .steps = std::ssize(steps)};
   for (const PageStep& step : steps) {
-    rung.title = step.title;
+    position.title = step.title;
     if (std::vector<Test> checks = ChecksOf(step, catalog); !checks.empty()) {
-      steps_.push_back({rung, step, std::move(checks)});
-      rung.checked = rung.number;
+      steps_.push_back({position, step, std::move(checks)});
+      position.checked = position.number;
     }
-    ++rung.number;
+    ++position.number;
   }
-  rung.title.clear();
-  last_rungs_.push_back(rung);
+  position.title.clear();
+  whole_stages_.push_back(position);
 }
 
-std::optional<FailingStep> Ladder::ClimbSteps(const Campaign& base, const Site& site) const {
+std::optional<FailingStep> GuidedSteps::CheckSteps(const Campaign& base, const Site& site) const {
   for (const CheckedStep& step : steps_) {
     const Campaign checks = WithoutReports(CampaignOfChecks(base, step.checks), site);
     const StoppedRuns runs = RunUntil(checks, site, EndsInFailure);
@@ -190,7 +191,7 @@ std::optional<FailingStep> Ladder::ClimbSteps(const Campaign& base, const Site& 
     const Test& shown = *std::ranges::find(step.checks, failure.test, &Test::name);
     Campaign repeat = CampaignOfChecks(base, {shown});
     repeat.own_seeds[shown.name] = {failure.seed};
-    return FailingStep{step.rung, step.step, std::move(failure), std::move(repeat)};
+    return FailingStep{step.position, step.step, std::move(failure), std::move(repeat)};
   }
   return std::nullopt;
 }
@@ -204,27 +205,29 @@ bool ConfirmFailure(const FailingStep& step, Results* repeated) {
   return true;
 }
 
-bool MayAwaitLaterStep(const Run& violation, const Rung& rung) {
-  return violation.is_excused && violation.rule.stage == rung.stage && rung.number < rung.steps;
+bool MayAwaitLaterStep(const Run& violation, const GuidedStep& position) {
+  return violation.is_excused && violation.rule.stage == position.stage &&
+         position.number < position.steps;
 }
 
-const Rung& Ladder::LastRungOf(const std::string& stage) const {
-  return *std::ranges::find(last_rungs_, stage, &Rung::stage);
+const GuidedStep& GuidedSteps::WholeStageOf(const std::string& stage) const {
+  return *std::ranges::find(whole_stages_, stage, &GuidedStep::stage);
 }
 
-std::optional<Rung> FindEarlierFailure(const std::string& stage, const Campaign& base,
-                                       const Site& site, const Catalog& catalog) {
+std::optional<GuidedStep> FindEarlierFailure(const std::string& stage, const Campaign& base,
+                                             const Site& site, const Catalog& catalog) {
   const auto current = std::ranges::find(catalog.stages, stage, &Stage::name);
   for (auto earlier = catalog.stages.begin(); earlier != current; ++earlier) {
     if (earlier->program != current->program) continue;
-    const auto ladder = Ladder::Find(site, catalog, {earlier->name}).value_or(std::nullopt);
-    if (!ladder.has_value()) continue;
-    if (const auto step = ladder->ClimbSteps(base, site)) return step->rung;
+    const auto guided_steps =
+        GuidedSteps::Find(site, catalog, {earlier->name}).value_or(std::nullopt);
+    if (!guided_steps.has_value()) continue;
+    if (const auto step = guided_steps->CheckSteps(base, site)) return step->position;
   }
   return std::nullopt;
 }
 
-StoppedRuns ClimbWholeStages(const Campaign& campaign, const Site& site) {
+StoppedRuns RunWholeStages(const Campaign& campaign, const Site& site) {
   return RunUntil(campaign, site, [&campaign](const Run& run) {
     return IsFailure(run.verdict) &&
            std::ranges::find(campaign.tests, run.test, &Test::name)->stage != kOwnStage;
