@@ -289,10 +289,10 @@ std::vector<std::string> TasksOf(const ExportOptions& options, const Semester& s
   const ClassGrades narrowed = stages.empty() ? ClassGrades() : OnlyStages(semester.grades, stages);
   const ClassGrades& grades = stages.empty() ? semester.grades : narrowed;
   std::vector<std::string> tasks = NoticesOf(semester, stages);
-  const ClassSummary balance = SummaryOfClass(grades);
-  if (!balance.strangers.empty()) tasks.push_back(StrangersNote(balance));
+  const ClassSummary summary = SummaryOfClass(grades);
+  if (!summary.strangers.empty()) tasks.push_back(StrangersNote(summary));
   // A gradebook names the cells that it holds back, and `marks` has just written the sheets.
-  if (balance.reviews > 0 && !IsForGradebook(options)) tasks.push_back(ReviewNote(grades));
+  if (summary.reviews > 0 && !IsForGradebook(options)) tasks.push_back(ReviewNote(grades));
   if (!IsForGradebook(options) && options.format != "marks") {
     for (const OpenMarking& open : OpenMarkings(grades))
       tasks.push_back(OpenMarkingNote(open, CommandsOf(options)));

@@ -394,12 +394,12 @@ std::string AllFindings(const ClassGrades& grades) {
 }
 
 std::string ClassSummarySection(const ClassGrades& grades) {
-  const ClassSummary balance = SummaryOfClass(grades);
+  const ClassSummary summary = SummaryOfClass(grades);
   std::string cards, notes;
-  for (const auto& [title, count] : balance.Rows()) {
+  for (const auto& [title, count] : summary.Rows()) {
     absl::StrAppend(&cards, "<div class=\"card\">", Soft(title), "<b>", count, "</b></div>\n");
   }
-  for (const std::string& it : ClassSummaryNotes(balance))
+  for (const std::string& it : ClassSummaryNotes(summary))
     notes += Element("li", "dir=\"ltr\"", it) + "\n";
   return SectionHtml("Summary", "<div class=\"cards\">\n" + cards + "</div>\n" + ListHtml(notes));
 }

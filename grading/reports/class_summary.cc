@@ -25,38 +25,38 @@ std::vector<std::pair<std::string, int>> ClassSummary::Rows() const {
 }
 
 ClassSummary SummaryOfClass(const ClassGrades& grades) {
-  ClassSummary balance = {
+  ClassSummary summary = {
       .in_roster = static_cast<int>(std::ranges::count(grades.grades, true, &Grade::in_roster))};
   std::vector<const Grade*> graded;
   for (const Grade& grade : grades.grades) {
-    if (NeedsReview(grade)) ++balance.reviews;
+    if (NeedsReview(grade)) ++summary.reviews;
     if (!HasHandedIn(grade)) {
-      if (grade.in_roster) ++balance.absent;
-    } else if (grade.in_roster || balance.in_roster == 0) {
+      if (grade.in_roster) ++summary.absent;
+    } else if (grade.in_roster || summary.in_roster == 0) {
       graded.push_back(&grade);
     } else {
-      balance.strangers.push_back(grade.submission);
+      summary.strangers.push_back(grade.submission);
     }
   }
-  balance.graded = static_cast<int>(graded.size());
+  summary.graded = static_cast<int>(graded.size());
   for (const std::string& stage : grades.stages) {
     const auto absent = std::ranges::count_if(graded, [&](const Grade* grade) {
       if (const StageScore* score = StageOf(*grade, stage)) return score->tests.empty();
       return CellFor(*grade, LoneStage(stage)).standing == Standing::kMissing;
     });
-    if (absent > 0) balance.absent_in_stage.emplace_back(stage, absent);
+    if (absent > 0) summary.absent_in_stage.emplace_back(stage, absent);
   }
-  return balance;
+  return summary;
 }
 
-std::vector<std::string> ClassSummaryNotes(const ClassSummary& balance) {
+std::vector<std::string> ClassSummaryNotes(const ClassSummary& summary) {
   std::vector<std::string> notes;
-  if (balance.in_roster == 0) {
+  if (summary.in_roster == 0) {
     notes.emplace_back(
         "There is no roster.csv with students, so missing submissions cannot be counted.");
   }
-  if (!balance.strangers.empty()) notes.push_back(StrangersNote(balance));
-  for (const auto& [stage, absent] : balance.absent_in_stage) {
+  if (!summary.strangers.empty()) notes.push_back(StrangersNote(summary));
+  for (const auto& [stage, absent] : summary.absent_in_stage) {
     notes.push_back(absl::StrCat(absent, " of the graded students ", absent == 1 ? "has" : "have",
                                  " submitted nothing for ", stage, "."));
   }
@@ -121,10 +121,10 @@ std::string ReviewNote(const ClassGrades& grades) {
                       ". grades.html has the reasons, and the rows that settle them.");
 }
 
-std::string StrangersNote(const ClassSummary& balance) {
-  if (balance.strangers.empty()) return "";
+std::string StrangersNote(const ClassSummary& summary) {
+  if (summary.strangers.empty()) return "";
   return absl::StrCat(
-      "These submissions match nobody in the roster: ", absl::StrJoin(balance.strangers, ", "),
+      "These submissions match nobody in the roster: ", absl::StrJoin(summary.strangers, ", "),
       ". The roster's column \"submission\" can name them.");
 }
 
@@ -133,7 +133,7 @@ std::string OpenMarkingNote(const OpenMarking& open, const StaffCommands& comman
 }
 
 std::string ClassSummaryText(const ClassGrades& grades, const StaffCommands& commands) {
-  const ClassSummary balance = SummaryOfClass(grades);
+  const ClassSummary summary = SummaryOfClass(grades);
   std::string text;
   for (const Grade& grade : grades.grades) {
     const std::string review = ReviewText(grade, commands);
@@ -143,9 +143,9 @@ std::string ClassSummaryText(const ClassGrades& grades, const StaffCommands& com
   for (const OpenMarking& open : OpenMarkings(grades)) {
     absl::StrAppend(&text, PlainText(OpenMarkingNote(open, commands)), "\n");
   }
-  if (!balance.strangers.empty()) absl::StrAppend(&text, StrangersNote(balance), "\n");
+  if (!summary.strangers.empty()) absl::StrAppend(&text, StrangersNote(summary), "\n");
   text += "\n";
-  for (const auto& [title, count] : balance.Rows()) {
+  for (const auto& [title, count] : summary.Rows()) {
     absl::StrAppendFormat(&text, "  %-30s %5d\n", title, count);
   }
   return text;

@@ -58,13 +58,13 @@ std::vector<std::string> CopyNotes(const ClassGrades& grades, const ReferenceCop
 std::string ReviewNote(const ClassGrades& grades);
 
 // Empty if each submission has its student.
-std::string StrangersNote(const ClassSummary& balance);
+std::string StrangersNote(const ClassSummary& summary);
 
-// For the terminal: the reason for each review, and the balance.
+// For the terminal: the reason for each review, and the summary.
 std::string ClassSummaryText(const ClassGrades& grades, const StaffCommands& commands);
 
 // Sentences about the submissions without a student, and about stages that some students lack.
-std::vector<std::string> ClassSummaryNotes(const ClassSummary& balance);
+std::vector<std::string> ClassSummaryNotes(const ClassSummary& summary);
 
 }  // namespace grading
 

@@ -80,9 +80,9 @@ TEST_F(NoticesTest, TheTestStudentOfCanvasOwesNothing) {
   Write(
       "roster.csv",
       "Student,ID,SIS User ID,SIS Login ID\n\"Quill, Ada\",1,01,ada\n\"Student, Test\",2,,0a1b\n");
-  const ClassSummary balance = SummaryOfClass(Class());
-  EXPECT_EQ(balance.in_roster, 1);
-  EXPECT_EQ(balance.absent, 0);
+  const ClassSummary summary = SummaryOfClass(Class());
+  EXPECT_EQ(summary.in_roster, 1);
+  EXPECT_EQ(summary.absent, 0);
 }
 
 }  // namespace

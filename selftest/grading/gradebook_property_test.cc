@@ -150,10 +150,10 @@ class PropertyTest : public SemesterFixture {
       counted += grade.origins.size();
     }
     EXPECT_EQ(counted, handed_in) << "each submission counts for exactly one student";
-    const ClassSummary balance = SummaryOfClass(grades);
-    EXPECT_EQ(balance.in_roster, std::ranges::count(students_, true, &MadeUpStudent::is_enrolled));
-    EXPECT_EQ(balance.graded + balance.absent, balance.in_roster);
-    EXPECT_EQ(balance.in_roster + balance.strangers.size(), grades.grades.size());
+    const ClassSummary summary = SummaryOfClass(grades);
+    EXPECT_EQ(summary.in_roster, std::ranges::count(students_, true, &MadeUpStudent::is_enrolled));
+    EXPECT_EQ(summary.graded + summary.absent, summary.in_roster);
+    EXPECT_EQ(summary.in_roster + summary.strangers.size(), grades.grades.size());
   }
 
   std::mt19937 random_;

@@ -59,7 +59,7 @@ is 'the skeleton' "$(row Di_Nettle_4)" 'needs a look,0,0'
 matches 'Cy_Moss_3 needs review: .*lock.cc:[0-9]+:1: error'
 matches 'Di_Nettle_4 needs review: 1A, 1C: The files equal the skeleton'
 matches 'the time is missing for 4 submissions'
-is 'the balance' "$(sed -nE 's/^  [a-z ]+ ([0-9]+)$/\1/p' "$work/said" | xargs)" '5 4 1 0 4'
+is 'the summary' "$(sed -nE 's/^  [a-z ]+ ([0-9]+)$/\1/p' "$work/said" | xargs)" '5 4 1 0 4'
 is 'the files that were taken' "$(cd "$grades/submissions/Jürgen_Brück_1/files/1A" && find kvserver -type f | sort)" \
   "$(cmake -E tar tf "$work/handin.zip" | grep -vx raftlab-submit.json | sort)"
 grep -q '<h1 dir="auto">陈, 大文</h1>' "$grades/submissions/大文_陈_2/report.html" || fail "the report lacks the name"
