@@ -87,7 +87,7 @@ function(raftlab_precompiled_files result)
 endfunction()
 
 # raftlab_describe_solution(LAB [RARELY_EDITED] [MOVED "LAB FOLDER"...] [READY "SOURCE ARCHIVE"...]): writes LAB/request.json for
-# tools/runner/solution/home_build.cc. With RARELY_EDITED, the first build joins all sources that it can. MOVED names the labs whose
+# tools/runner/solution/local_build.cc. With RARELY_EDITED, the first build joins all sources that it can. MOVED names the labs whose
 # solutions lie in another folder. A READY given source is compiled already.
 function(raftlab_describe_solution lab)
   cmake_parse_arguments(ARG RARELY_EDITED "" "MOVED;READY" ${ARGN})
@@ -155,7 +155,7 @@ function(raftlab_build_step target lab headers)
   endif()
 endfunction()
 
-# raftlab_add_solution(LAB): the targets of a lab's code. tools/runner/solution/home_outputs.h explains the files.
+# raftlab_add_solution(LAB): the targets of a lab's code. tools/runner/solution/local_outputs.h explains the files.
 #
 #   LAB_server           LAB/libLAB_server.so, which a host loads
 #   LAB_joined           the step that makes all these files

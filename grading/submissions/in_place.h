@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// A lab is in place if the submission has it as it was at home: in a folder with the lab's name, with
+// A lab is in place if the submission has it as it was locally: in a folder with the lab's name, with
 // the student's work, and with each header that a given file includes. The grader builds such
 // a lab as it is written. If that fails, it guesses only at a file that is missing.
 
@@ -34,7 +34,7 @@ using LabsInPlace = std::map<std::string, LabInPlace>;
 LabsInPlace FindLabsInPlace(const PlainFiles& files, const std::vector<EditableFile>& editable,
                             const Candidates& candidates);
 
-// Removes each candidate that played no part in the build at home, or another part than that of the
+// Removes each candidate that played no part in the build locally, or another part than that of the
 // listed file. raft/timers/election.cpp is no version of raft/election.cc, whatever its name.
 void DropNeedlessGuesses(const LabsInPlace& labs, const PlainFiles& files, Candidates* candidates);
 

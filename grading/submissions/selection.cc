@@ -113,7 +113,7 @@ class Selector {
       Add(finding.severity, finding.kind, finding.text, &file);
     }
     Take(file, chosen);
-    // The lab may have built at home without this source. So it is linked only if it is needed.
+    // The lab may have built locally without this source. So it is linked only if it is needed.
     const bool fills_gap =
         in_place != nullptr && !files_.contains(absl::StrCat(home, "/", LastPart(file.path)));
     if (fills_gap && IsSource(file.path)) selection_.added.insert(file.path);

@@ -4,7 +4,7 @@
 //
 // For same_files_test.py: prints the files that the grader takes from each submission for a stage,
 // without a build and without guesses. A line is "file PATH" or "warning SENTENCE", and "end" follows each
-// submission. For a folder, each line "home PATH" has a file that the build at home offers to the compiler.
+// submission. For a folder, each line "home PATH" has a file that the build locally offers to the compiler.
 
 #include <cstdio>
 #include <string>

@@ -48,13 +48,13 @@ bool IsBuilt(const Site& site, const std::string& program) {
   return std::ranges::all_of(paths, [](const auto& path) { return std::filesystem::exists(path); });
 }
 
-bool AreSame(const Run& home, const Run& isolated) {
-  if (home.verdict != isolated.verdict || home.LastVerdict() != isolated.LastVerdict())
+bool AreSame(const Run& local, const Run& isolated) {
+  if (local.verdict != isolated.verdict || local.LastVerdict() != isolated.LastVerdict())
     return false;
   // These runs have no hash that a repeat must find again.
   const bool ends_anywhere =
-      home.verdict == Verdict::kNondeterministic || home.rule.id == sim::run_rules::kRealTime.id;
-  return ends_anywhere || home.hash == isolated.hash;
+      local.verdict == Verdict::kNondeterministic || local.rule.id == sim::run_rules::kRealTime.id;
+  return ends_anywhere || local.hash == isolated.hash;
 }
 
 // "passes", or "fails (crash)".
@@ -64,12 +64,12 @@ std::string OutcomeOf(const Run& run) {
   return absl::StrCat("fails (", std::string(VerdictName(run.verdict)), ")");
 }
 
-std::string DifferenceOf(const Run& home, const Run& isolated) {
-  const std::string name = absl::StrCat(home.test, " with seed ", home.seed);
-  if (home.verdict == isolated.verdict)
-    return absl::StrCat(name, " ", OutcomeOf(home),
+std::string DifferenceOf(const Run& local, const Run& isolated) {
+  const std::string name = absl::StrCat(local.test, " with seed ", local.seed);
+  if (local.verdict == isolated.verdict)
+    return absl::StrCat(name, " ", OutcomeOf(local),
                         " both locally and in the grader, but the two runs differ.");
-  return absl::StrCat(name, " ", OutcomeOf(home), " with all servers in one process, but ",
+  return absl::StrCat(name, " ", OutcomeOf(local), " with all servers in one process, but ",
                       OutcomeOf(isolated), " in the grader.");
 }
 
@@ -89,9 +89,9 @@ const sim::Warning* MisuseIn(const Run& run) {
 }
 
 // The detector changes no run, so the repeat needs it only to find the same violation again.
-Job IsolatedJobFor(Job job, const Run& home) {
+Job IsolatedJobFor(Job job, const Run& local) {
   job.finds_races =
-      home.Violates(sim::run_rules::kNoRace) || home.Violates(sim::run_rules::kNoMemoryError);
+      local.Violates(sim::run_rules::kNoRace) || local.Violates(sim::run_rules::kNoMemoryError);
   return job;
 }
 
@@ -131,7 +131,7 @@ void GraderCheck::Note(const Job& job, const tests::Answer& answer) {
 
 void GraderCheck::CheckEarly() {
   const auto failure =
-      std::ranges::find_if(runs_, [](const HomeRun& it) { return IsFailure(it.run.verdict); });
+      std::ranges::find_if(runs_, [](const LocalRun& it) { return IsFailure(it.run.verdict); });
   if (failure == runs_.end()) return Repeat(nullptr);
   const bool is_slow =
       failure->run.events > kMostEarlyEvents || failure->run.verdict == Verdict::kHang;
@@ -139,44 +139,44 @@ void GraderCheck::CheckEarly() {
 }
 
 void GraderCheck::ForgetPassingRuns() {
-  std::erase_if(runs_, [](const HomeRun& it) { return HasPassed(it.run); });
+  std::erase_if(runs_, [](const LocalRun& it) { return HasPassed(it.run); });
 }
 
 void GraderCheck::Check(const Run* reported) {
-  const auto failure = std::ranges::find_if(runs_, [reported](const HomeRun& it) {
+  const auto failure = std::ranges::find_if(runs_, [reported](const LocalRun& it) {
     return reported != nullptr && it.job.test == reported->test && it.job.seed == reported->seed;
   });
   Repeat(failure != runs_.end() ? &*failure : nullptr);
 }
 
 // Runs in which several servers meet come first, because they can share a variable. Then short runs do.
-std::vector<GraderCheck::HomeRun*> GraderCheck::PassingRunsOf(const std::string& stage) {
-  std::vector<HomeRun*> passing;
-  for (HomeRun& it : runs_) {
+std::vector<GraderCheck::LocalRun*> GraderCheck::PassingRunsOf(const std::string& stage) {
+  std::vector<LocalRun*> passing;
+  for (LocalRun& it : runs_) {
     if (it.test->stage == stage && HasPassed(it.run)) passing.push_back(&it);
   }
-  Sort(passing, {}, [](const HomeRun* it) {
+  Sort(passing, {}, [](const LocalRun* it) {
     return std::tuple(it->run.servers == 1 || it->run.rpcs == 0, it->run.events, it->job.test);
   });
   return passing;
 }
 
-void GraderCheck::ChoosePassingRuns(const std::string& stage, std::vector<HomeRun*>* chosen) {
-  const std::vector<HomeRun*> passing = PassingRunsOf(stage);
+void GraderCheck::ChoosePassingRuns(const std::string& stage, std::vector<LocalRun*>* chosen) {
+  const std::vector<LocalRun*> passing = PassingRunsOf(stage);
   if (passing.empty()) return;
-  const auto choose = [chosen](HomeRun* it) {
+  const auto choose = [chosen](LocalRun* it) {
     if (!std::exchange(it->is_chosen, true)) chosen->push_back(it);
   };
-  const bool was_sampled = std::ranges::any_of(passing, &HomeRun::is_chosen);
+  const bool was_sampled = std::ranges::any_of(passing, &LocalRun::is_chosen);
   const bool had_restart = std::ranges::any_of(
-      passing, [](const HomeRun* it) { return it->is_chosen && it->has_restart; });
-  const auto restart = std::ranges::find_if(passing, &HomeRun::has_restart);
+      passing, [](const LocalRun* it) { return it->is_chosen && it->has_restart; });
+  const auto restart = std::ranges::find_if(passing, &LocalRun::has_restart);
   if (restart != passing.end() && !had_restart) choose(*restart);
   if (was_sampled) return;
   choose(passing.front());
 
   uint64_t all_events = 0;
-  for (const HomeRun* it : passing) {
+  for (const LocalRun* it : passing) {
     all_events +=
         it->run.events * PlannedCount(campaign_.seed_plan, it->job.test, campaign_.seeds.size());
   }
@@ -187,9 +187,9 @@ void GraderCheck::ChoosePassingRuns(const std::string& stage, std::vector<HomeRu
   }
 }
 
-void GraderCheck::Repeat(HomeRun* failure) {
+void GraderCheck::Repeat(LocalRun* failure) {
   if (differs_ || has_given_up_ || InterruptSignal() != 0) return;
-  std::vector<HomeRun*> chosen;
+  std::vector<LocalRun*> chosen;
   if (failure != nullptr && !std::exchange(failure->is_chosen, true)) chosen.push_back(failure);
   std::set<std::string> stages;
   for (const Test& test : campaign_.tests) {
@@ -218,13 +218,13 @@ absl::Status GraderCheck::Isolate(const std::string& program) {
 }
 
 absl::Status GraderCheck::RepeatIn(const std::string& program,
-                                   const std::vector<HomeRun*>& chosen) {
-  std::vector<const HomeRun*> homes;
+                                   const std::vector<LocalRun*>& chosen) {
+  std::vector<const LocalRun*> homes;
   std::vector<Job> jobs;
-  for (const HomeRun* home : chosen) {
-    if (home->test->program != program) continue;
-    homes.push_back(home);
-    jobs.push_back(IsolatedJobFor(home->job, home->run));
+  for (const LocalRun* local : chosen) {
+    if (local->test->program != program) continue;
+    homes.push_back(local);
+    jobs.push_back(IsolatedJobFor(local->job, local->run));
   }
   if (jobs.empty()) return absl::OkStatus();
   RETURN_IF_ERROR(Isolate(program));
@@ -241,31 +241,31 @@ absl::Status GraderCheck::RepeatIn(const std::string& program,
   const absl::Status status = pool.Run();
   if (absl::IsCancelled(status)) return status;
   if (!status.ok()) return MachineFault("isolated servers do not start");
-  for (const HomeRun* home : homes) {
-    const Run& repeat = *std::ranges::find_if(repeats, [home](const Run& it) {
-      return it.test == home->job.test && it.seed == home->job.seed;
+  for (const LocalRun* local : homes) {
+    const Run& repeat = *std::ranges::find_if(repeats, [local](const Run& it) {
+      return it.test == local->job.test && it.seed == local->job.seed;
     });
     if (repeat.verdict == Verdict::kFrameworkFault) return MachineFault(repeat.message);
-    Compare(*home, repeat);
+    Compare(*local, repeat);
     if (differs_) break;
   }
   return absl::OkStatus();
 }
 
-void GraderCheck::Compare(const HomeRun& home, const Run& isolated) {
-  if (!AreSame(home.run, isolated)) {
+void GraderCheck::Compare(const LocalRun& local, const Run& isolated) {
+  if (!AreSame(local.run, isolated)) {
     // The report of the failure tells its C++ error, after which any two runs may differ.
-    const bool both_fail = IsFailure(home.run.verdict) && IsFailure(isolated.verdict);
+    const bool both_fail = IsFailure(local.run.verdict) && IsFailure(isolated.verdict);
     const bool is_refused = !WarningsOf(isolated, sim::Warning::Kind::kRefusal).empty();
-    if (both_fail && !is_refused && MisuseIn(home.run) != nullptr) return;
-    const Explanation why = Explain(home, isolated);
+    if (both_fail && !is_refused && MisuseIn(local.run) != nullptr) return;
+    const Explanation why = Explain(local, isolated);
     differs_ = why.is_due_to_isolation || !upholds_failure_;
     const char* const title = why.is_undefined_behaviour
                                   ? "==== A C++ error makes your runs unrepeatable ===="
                                   : "==== Your servers run differently in the grader ====";
     Print(absl::StrCat(
         Paint(Verdict::kContract, title, UseColour()), "\n",
-        sim::Wrapped(DifferenceOf(home.run, isolated), ""), PlainText(why.text),
+        sim::Wrapped(DifferenceOf(local.run, isolated), ""), PlainText(why.text),
         differs_
             ? "All tests now rerun with isolated servers, which is slower. These results count:\n\n"
             : "\n"));
@@ -278,25 +278,25 @@ void GraderCheck::Compare(const HomeRun& home, const Run& isolated) {
   }
 }
 
-std::string GraderCheck::UnstableFieldOf(const HomeRun& home) const {
+std::string GraderCheck::UnstableFieldOf(const LocalRun& local) const {
   const auto log_of = [](const Launch& launch, const Job& job) {
     const char* const option = job.finds_races ? "--messages-with-detector" : "--messages";
     return OutputOf(CommandToRepeat(launch, job, option), absl::Minutes(1)).value_or("");
   };
-  const std::string& program = home.test->program;
+  const std::string& program = local.test->program;
   const Launch judge = JudgeOf(site_, program, isolations_.at(program));
-  return sim::DescribeUnstableField(log_of({.path = site_.ProgramPath(program)}, home.job),
-                                    log_of(judge, IsolatedJobFor(home.job, home.run)));
+  return sim::DescribeUnstableField(log_of({.path = site_.ProgramPath(program)}, local.job),
+                                    log_of(judge, IsolatedJobFor(local.job, local.run)));
 }
 
-GraderCheck::Explanation GraderCheck::Explain(const HomeRun& home, const Run& isolated) const {
+GraderCheck::Explanation GraderCheck::Explain(const LocalRun& local, const Run& isolated) const {
   std::string text;
   for (const std::string& refusal : WarningsOf(isolated, sim::Warning::Kind::kRefusal))
     text += sim::Wrapped(absl::StrCat("In the grader, ", refusal, "."), "");
   // After a refusal, a program may go on in the same way. Then the cause is another one.
   if (!text.empty() && IsFailure(isolated.verdict))
     return {.text = text, .is_due_to_isolation = true};
-  if (const sim::Warning* const misuse = MisuseIn(home.run)) {
+  if (const sim::Warning* const misuse = MisuseIn(local.run)) {
     // If a failure is reported below, its report has the whole text.
     const std::string place = misuse->place.empty() ? "" : " at " + misuse->place;
     const std::string cause =
@@ -304,9 +304,9 @@ GraderCheck::Explanation GraderCheck::Explain(const HomeRun& home, const Run& is
     return {.text = absl::StrCat(text, "The likely cause is a ", cause, "\n"),
             .is_undefined_behaviour = true};
   }
-  text += SharedVariablesText(site_.ProgramPath(home.test->program), home.job);
+  text += SharedVariablesText(site_.ProgramPath(local.test->program), local.job);
   if (!text.empty()) return {.text = text, .is_due_to_isolation = true};
-  if (const std::string field = UnstableFieldOf(home); !field.empty())
+  if (const std::string field = UnstableFieldOf(local); !field.empty())
     return {.text = sim::Wrapped(absl::StrCat("The first difference: ", field, "."), ""),
             .is_undefined_behaviour = true};
   return {

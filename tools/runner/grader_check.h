@@ -43,7 +43,7 @@ class GraderCheck {
   bool differs() const { return differs_; }
 
  private:
-  struct HomeRun {
+  struct LocalRun {
     const Test* test;
     Job job;
     Run run;
@@ -57,18 +57,18 @@ class GraderCheck {
     bool is_due_to_isolation = false;     // a refused system call, or a variable that servers share
   };
 
-  std::vector<HomeRun*> PassingRunsOf(const std::string& stage);
-  void ChoosePassingRuns(const std::string& stage, std::vector<HomeRun*>* chosen);
-  void Repeat(HomeRun* failure);
-  absl::Status RepeatIn(const std::string& program, const std::vector<HomeRun*>& chosen);
+  std::vector<LocalRun*> PassingRunsOf(const std::string& stage);
+  void ChoosePassingRuns(const std::string& stage, std::vector<LocalRun*>* chosen);
+  void Repeat(LocalRun* failure);
+  absl::Status RepeatIn(const std::string& program, const std::vector<LocalRun*>& chosen);
   absl::Status Isolate(const std::string& program);
-  void Compare(const HomeRun& home, const Run& isolated);
-  Explanation Explain(const HomeRun& home, const Run& isolated) const;
-  std::string UnstableFieldOf(const HomeRun& home) const;
+  void Compare(const LocalRun& local, const Run& isolated);
+  Explanation Explain(const LocalRun& local, const Run& isolated) const;
+  std::string UnstableFieldOf(const LocalRun& local) const;
 
   const Site& site_;
   const Campaign& campaign_;
-  std::vector<HomeRun> runs_;
+  std::vector<LocalRun> runs_;
   std::map<std::string, Isolation> isolations_;  // by program
   std::set<std::string> told_refusals_;
   bool upholds_failure_ = false;

@@ -10,7 +10,7 @@
 #include "labgob/json.h"
 #include "report/text/layout.h"
 #include "runner/pool.h"
-#include "runner/solution/home_build.h"
+#include "runner/solution/local_build.h"
 #include "runner/system/process.h"
 #include "sim/rules.h"
 
@@ -61,7 +61,7 @@ sim::VariableEvidence EvidenceOfVariables(const std::string& program, const Run&
 sim::ReportSection CompilerWarnings(const Site& site, const std::string& program) {
   return {.kind = sim::ReportSection::Kind::kCompiler,
           .title = "compiler warnings",
-          .lines = WarningsAtHome({site.build, FolderOf(program)})};
+          .lines = LocalWarnings({site.build, FolderOf(program)})};
 }
 
 }  // namespace

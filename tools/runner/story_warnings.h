@@ -13,7 +13,7 @@
 
 namespace grading {
 
-// Returns a row for each of the first few such warnings. `warnings` are from WarningsAtHome(). A function
+// Returns a row for each of the first few such warnings. `warnings` are from LocalWarnings(). A function
 // belongs to the story if it handles one of its events, or has a line of an event or of the run's findings.
 std::string WarningRowsFor(const Run& run, const std::vector<sim::StoryEvent>& story,
                            const std::vector<std::string>& warnings, const Texts& files);

@@ -22,7 +22,7 @@
 #include "runner/results/terminal.h"
 #include "runner/sdk.h"
 #include "runner/solution/diagnostics.h"
-#include "runner/solution/home_build.h"
+#include "runner/solution/local_build.h"
 #include "runner/solution/local_compiler.h"
 #include "runner/solution/remarks.h"
 #include "runner/submit_documents.h"

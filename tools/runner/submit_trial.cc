@@ -92,7 +92,7 @@ absl::StatusOr<std::string> CompareWithGrader(std::vector<TestResult> own, Campa
   const std::string& program = campaign.tests.front().program;
   campaign.launches[program] = JudgeOf(site, program, isolation);
   campaign.seeds.resize(1);
-  campaign.is_watched = false;  // as that seed was at home
+  campaign.is_watched = false;  // as that seed was locally
   ASSIGN_OR_RETURN(const auto graded, RunQuietly(campaign, site));
   for (TestResult& result : own) result.runs.resize(1);
   return Comparison(TrialOf(own, catalog), TrialOf(graded, catalog));

@@ -18,7 +18,7 @@
 #include "runner/results/report_text.h"
 #include "runner/results/screen.h"
 #include "runner/results/terminal.h"
-#include "runner/solution/home_build.h"
+#include "runner/solution/local_build.h"
 #include "runner/step_code.h"
 #include "runner/story_warnings.h"
 #include "runner/system/files.h"
@@ -53,7 +53,7 @@ std::string TiesText(const Campaign& campaign, const Site& site) {
   std::string text;
   std::set<std::string> printed;
   for (const std::string& program : ProgramsOf(campaign.tests)) {
-    for (const std::string& tie : TiesAtHome({.build = site.build, .lab = FolderOf(program)})) {
+    for (const std::string& tie : LocalTies({.build = site.build, .lab = FolderOf(program)})) {
       if (printed.insert(tie).second) text += sim::Wrapped("warning: " + tie, "");
     }
   }
@@ -255,7 +255,7 @@ std::string TestOutput::ProgressRows() const {
 
 std::string TestOutput::WarningRows() const {
   const std::string& program = outcome.causes.front().tests.front().test->test.program;
-  const std::vector<std::string> warnings = WarningsAtHome({site.build, FolderOf(program)});
+  const std::vector<std::string> warnings = LocalWarnings({site.build, FolderOf(program)});
   if (warnings.empty()) return "";
   return WarningRowsFor(*outcome.shown(), outcome.story, warnings,
                         FilesOfLab(site.root, catalog.labs, program));

@@ -15,7 +15,7 @@
 namespace grading {
 namespace {
 
-// solution/home_build.cc makes this folder.
+// solution/local_build.cc makes this folder.
 std::string CountedObjects(const Site& site, const std::string& program) {
   return absl::StrCat(site.build, "/", FolderOf(program), "/covered");
 }

@@ -2,14 +2,14 @@
 //
 //   raftlab_solution BUILD LAB [--covered]
 //
-// The step of each build that makes a lab's servers from the student's files (home_build.h).
+// The step of each build that makes a lab's servers from the student's files (local_build.h).
 
 #include <string>
 #include <vector>
 
 #include "command_line/last_resort.h"
 #include "runner/results/terminal.h"
-#include "runner/solution/home_build.h"
+#include "runner/solution/local_build.h"
 #include "runner/system/process.h"
 
 int main(int argc, char** argv) {
@@ -21,9 +21,9 @@ int main(int argc, char** argv) {
         absl::InvalidArgumentError("type raftlab_solution BUILD LAB [--covered]."));
   }
   grading::CatchInterrupts();  // so that the compilers end, too
-  const grading::HomeLab home = {.build = words[0], .lab = words[1]};
+  const grading::LocalLab local = {.build = words[0], .lab = words[1]};
   const absl::StatusOr<bool> is_built =
-      is_covered ? grading::BuildCoveredAtHome(home) : grading::BuildAtHome(home);
+      is_covered ? grading::BuildCoveredLocally(local) : grading::BuildLocally(local);
   if (grading::InterruptSignal() != 0) return grading::kInterrupted + grading::InterruptSignal();
   if (!is_built.ok()) return grading::Complain(is_built.status());
   return *is_built ? grading::kPassed : grading::kFailed;

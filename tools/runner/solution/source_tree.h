@@ -4,7 +4,7 @@
 // each file that an #include can reach from them, whatever its name or folder. Only the build knows
 // which of these files are the solution (plan.h).
 //
-// The same function reads the folder at home, and the archive or commit at the grader.
+// The same function reads the folder locally, and the archive or commit at the grader.
 
 #ifndef RAFTLAB_RUNNER_SOLUTION_SOURCE_TREE_H_
 #define RAFTLAB_RUNNER_SOLUTION_SOURCE_TREE_H_

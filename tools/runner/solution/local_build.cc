@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "runner/solution/home_build.h"
+#include "runner/solution/local_build.h"
 
 #include <algorithm>
 #include <cstdio>
@@ -17,8 +17,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "runner/solution/diagnostics.h"
-#include "runner/solution/home_outputs.h"
 #include "runner/solution/local_compiler.h"
+#include "runner/solution/local_outputs.h"
 #include "runner/solution/records.h"
 #include "runner/solution/remarks.h"
 #include "runner/system/files.h"
@@ -37,12 +37,12 @@ struct PlanRecord {
 };
 BOOST_DESCRIBE_STRUCT(PlanRecord, (), (version, remarks, ties, warnings, files))
 
-PlanRecord LastPlanOf(const HomeLab& home) {
-  return ReadRecord<PlanRecord>(home.PathOf(kLastPlan));
+PlanRecord LastPlanOf(const LocalLab& local) {
+  return ReadRecord<PlanRecord>(local.PathOf(kLastPlan));
 }
 
-BuildRequest RequestOf(const HomeLab& home) {
-  return ReadRecord<BuildRequest>(home.PathOf(kRequest));
+BuildRequest RequestOf(const LocalLab& local) {
+  return ReadRecord<BuildRequest>(local.PathOf(kRequest));
 }
 
 // Splits entries such as "raft /path/of/raft".
@@ -78,17 +78,17 @@ void PrintStep(int done, int all, const std::string& sources) {
   PrintNow(absl::StrCat("[", done + 1, "/", all, "] Compiling ", sources, "\n"));
 }
 
-class HomeBuild {
+class LocalLabBuild {
  public:
-  explicit HomeBuild(HomeLab home)
-      : home_(std::move(home)),
-        lock_(home_.build),
-        request_(RequestOf(home_)),
+  explicit LocalLabBuild(LocalLab local)
+      : local_(std::move(local)),
+        lock_(local_.build),
+        request_(RequestOf(local_)),
         tree_(request_.work, PathsByName(request_.moved)) {}
 
   absl::StatusOr<bool> BuildServers() {
     ASSIGN_OR_RETURN(LocalSettings settings, Begin());
-    settings.library = home_.PathOf(absl::StrCat("lib", home_.lab, "_server.so"));
+    settings.library = local_.PathOf(absl::StrCat("lib", local_.lab, "_server.so"));
     absl::StatusOr<bool> is_built = BuildWithProgress(std::move(settings));
     if (!is_built.ok() || !*is_built) return is_built;
     return Publish();
@@ -96,11 +96,11 @@ class HomeBuild {
 
   absl::StatusOr<bool> BuildCovered() {
     ASSIGN_OR_RETURN(LocalSettings settings, Begin());
-    settings.labs[home_.lab] = CompilationOf(home_, "covered");
+    settings.labs[local_.lab] = CompilationOf(local_, "covered");
     for (const auto& [path, text] : input_.texts) settings.alone.insert(path);
     absl::StatusOr<bool> is_built = BuildWithProgress(std::move(settings));
     if (!is_built.ok() || !*is_built) return is_built;
-    RETURN_IF_ERROR(WriteCoveredObject(home_, request_, Built()));
+    RETURN_IF_ERROR(WriteCoveredObject(local_, request_, Built()));
     return true;
   }
 
@@ -108,7 +108,7 @@ class HomeBuild {
   LocalBuild Built() const { return {input_, plan_, compiler_.get()}; }
 
   // `kind` is "objects" or "covered". Each has its own options and its own folder.
-  static LabCompilation CompilationOf(const HomeLab& lab, const std::string& kind) {
+  static LabCompilation CompilationOf(const LocalLab& lab, const std::string& kind) {
     const BuildRequest request = RequestOf(lab);
     LabCompilation compilation = {
         .folder = lab.PathOf(kind),
@@ -128,9 +128,9 @@ class HomeBuild {
   absl::Status ReadInput() {
     const std::string& framework = request_.framework;
     if (framework.empty())
-      return absl::NotFoundError("cannot read " + home_.PathOf(kRequest) + ".");
+      return absl::NotFoundError("cannot read " + local_.PathOf(kRequest) + ".");
     ASSIGN_OR_RETURN(const std::vector<Lab> labs, LoadLabs(framework));
-    Lab lab = LabOf(labs, home_.lab + "_tests");
+    Lab lab = LabOf(labs, local_.lab + "_tests");
     if (request_.on_paxos) lab.manifest.builds_on.emplace_back("paxos");
     const Sdk sdk = SdkOf(labs, lab, /*reference_below=*/false, framework);
     input_ = ReadPlanInput(&tree_, sdk, framework);
@@ -148,7 +148,7 @@ class HomeBuild {
       if (TopFolderOf(path) != lab || !IsSource(path)) continue;
       sources.emplace(std::filesystem::last_write_time(tree_.PlaceOf(path), ignored), path);
     }
-    const auto built = std::filesystem::last_write_time(home_.PathOf(kLastPlan), ignored);
+    const auto built = std::filesystem::last_write_time(local_.PathOf(kLastPlan), ignored);
     std::set<std::string> likely;
     for (const auto& [saved, path] : sources) {
       if (likely.size() < kMostRecent || saved > built) likely.insert(path);
@@ -159,19 +159,19 @@ class HomeBuild {
   absl::StatusOr<LocalSettings> Begin() {
     RETURN_IF_ERROR(ReadInput());
     LocalSettings settings = {.framework = request_.framework,
-                              .folder = home_.build,
+                              .folder = local_.build,
                               .nm = request_.nm,
                               .nm_options = request_.nm_options,
                               .snapshot = &tree_};
     settings.link = {request_.compiler};
     std::ranges::copy(LinkerOptions(settings.framework), std::back_inserter(settings.link));
     std::ranges::copy(request_.link_options, std::back_inserter(settings.link));
-    const bool is_first_build = !std::filesystem::exists(home_.PathOf(kLastPlan));
+    const bool is_first_build = !std::filesystem::exists(local_.PathOf(kLastPlan));
     for (const std::string& folder : input_.sdk.folders) {
-      const HomeLab lab = {home_.build, folder};
+      const LocalLab lab = {local_.build, folder};
       settings.labs[folder] = CompilationOf(lab, "objects");
       settings.ready.merge(ReadySources(lab));
-      const bool is_rarely_edited = request_.rarely_edited || folder != home_.lab;
+      const bool is_rarely_edited = request_.rarely_edited || folder != local_.lab;
       if (!is_first_build || !is_rarely_edited) settings.alone.merge(LikelyEdits(folder));
     }
     return settings;
@@ -218,15 +218,15 @@ class HomeBuild {
     const std::string version =
         absl::StrCat(compiler_->fingerprint_of_texts(),
                      compiler_->FingerprintOfObjects(compiler_->ObjectsOf(plan_.LinkedUnits())));
-    const std::string path = home_.PathOf(kLastPlan);
-    if (LastPlanOf(home_).version == version && HasOutputs(home_)) return true;
+    const std::string path = local_.PathOf(kLastPlan);
+    if (LastPlanOf(local_).version == version && HasOutputs(local_)) return true;
     std::remove(path.c_str());
     ASSIGN_OR_RETURN(const auto missing,
                      MissingAtGrader(Built(), tree_, request_.framework, request_.our_folders));
     for (const std::string& problem : missing) PrintNow(absl::StrCat("error: ", problem, "\n"));
     if (!missing.empty()) return false;
     ASSIGN_OR_RETURN(const UnlinkedSources unlinked, LookAtUnlinked(Built()));
-    RETURN_IF_ERROR(WriteOutputs(home_, request_, Built(), unlinked.usable));
+    RETURN_IF_ERROR(WriteOutputs(local_, request_, Built(), unlinked.usable));
 
     PlanRecord record = {.version = version,
                          .remarks = unlinked.remarks,
@@ -240,7 +240,7 @@ class HomeBuild {
     return true;
   }
 
-  const HomeLab home_;
+  const LocalLab local_;
   const BuildLock lock_;
   const BuildRequest request_;
   Snapshot tree_;
@@ -260,29 +260,29 @@ absl::StatusOr<bool> WithIntactSnapshot(absl::FunctionRef<absl::StatusOr<bool>()
 
 }  // namespace
 
-absl::StatusOr<bool> BuildAtHome(const HomeLab& home) {
-  return WithIntactSnapshot([&] { return HomeBuild(home).BuildServers(); });
+absl::StatusOr<bool> BuildLocally(const LocalLab& local) {
+  return WithIntactSnapshot([&] { return LocalLabBuild(local).BuildServers(); });
 }
 
-absl::StatusOr<bool> BuildCoveredAtHome(const HomeLab& home) {
-  return WithIntactSnapshot([&] { return HomeBuild(home).BuildCovered(); });
+absl::StatusOr<bool> BuildCoveredLocally(const LocalLab& local) {
+  return WithIntactSnapshot([&] { return LocalLabBuild(local).BuildCovered(); });
 }
 
-std::map<std::string, std::string> ReadySources(const HomeLab& home) {
-  return PathsByName(RequestOf(home).ready);
+std::map<std::string, std::string> ReadySources(const LocalLab& local) {
+  return PathsByName(RequestOf(local).ready);
 }
 
-std::vector<std::string> RemarksOnLastBuild(const HomeLab& home) {
-  const PlanRecord record = LastPlanOf(home);
+std::vector<std::string> RemarksOnLastBuild(const LocalLab& local) {
+  const PlanRecord record = LastPlanOf(local);
   std::vector<std::string> remarks;
   // An edit of .gitignore starts no build, so this question is asked each time.
-  if (!record.files.empty()) remarks = MissingInGit(RequestOf(home).work, record.files);
+  if (!record.files.empty()) remarks = MissingInGit(RequestOf(local).work, record.files);
   std::ranges::copy(record.remarks, std::back_inserter(remarks));
   return remarks;
 }
 
-std::vector<std::string> TiesAtHome(const HomeLab& home) { return LastPlanOf(home).ties; }
+std::vector<std::string> LocalTies(const LocalLab& local) { return LastPlanOf(local).ties; }
 
-std::vector<std::string> WarningsAtHome(const HomeLab& home) { return LastPlanOf(home).warnings; }
+std::vector<std::string> LocalWarnings(const LocalLab& local) { return LastPlanOf(local).warnings; }
 
 }  // namespace grading

@@ -8,8 +8,8 @@
 //   solution_version.cc changes with these objects, so that CMake makes the target LAB again
 //   server_objects.txt  for ./lab mutants: a line for each linked source, with a tab and its object
 
-#ifndef RAFTLAB_RUNNER_SOLUTION_HOME_OUTPUTS_H_
-#define RAFTLAB_RUNNER_SOLUTION_HOME_OUTPUTS_H_
+#ifndef RAFTLAB_RUNNER_SOLUTION_LOCAL_OUTPUTS_H_
+#define RAFTLAB_RUNNER_SOLUTION_LOCAL_OUTPUTS_H_
 
 #include <string>
 #include <vector>
@@ -17,7 +17,7 @@
 #include <boost/describe.hpp>
 
 #include "absl/status/status.h"
-#include "runner/solution/home_build.h"
+#include "runner/solution/local_build.h"
 #include "runner/solution/remarks.h"
 
 namespace grading {
@@ -38,14 +38,14 @@ BOOST_DESCRIBE_STRUCT(BuildRequest, (),
                        rarely_edited, on_paxos, own_templates))
 
 // `request` names the binutils. `usable` are the sources for own tests.
-absl::Status WriteOutputs(const HomeLab& home, const BuildRequest& request, const LocalBuild& build,
-                          const std::vector<Unit>& usable);
-bool HasOutputs(const HomeLab& home);
+absl::Status WriteOutputs(const LocalLab& local, const BuildRequest& request,
+                          const LocalBuild& build, const std::vector<Unit>& usable);
+bool HasOutputs(const LocalLab& local);
 
 // Writes covered.o in the place of joined.o, unless it is up to date.
-absl::Status WriteCoveredObject(const HomeLab& home, const BuildRequest& request,
+absl::Status WriteCoveredObject(const LocalLab& local, const BuildRequest& request,
                                 const LocalBuild& build);
 
 }  // namespace grading
 
-#endif  // RAFTLAB_RUNNER_SOLUTION_HOME_OUTPUTS_H_
+#endif  // RAFTLAB_RUNNER_SOLUTION_LOCAL_OUTPUTS_H_

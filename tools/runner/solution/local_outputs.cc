@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "runner/solution/home_outputs.h"
+#include "runner/solution/local_outputs.h"
 
 #include <algorithm>
 #include <cstdio>
@@ -70,8 +70,8 @@ std::string ListForAr(const CompiledObjects& objects) {
 
 }  // namespace
 
-absl::Status WriteOutputs(const HomeLab& home, const BuildRequest& request, const LocalBuild& build,
-                          const std::vector<Unit>& usable) {
+absl::Status WriteOutputs(const LocalLab& local, const BuildRequest& request,
+                          const LocalBuild& build, const std::vector<Unit>& usable) {
   const CompiledObjects linked = build.compiler->ObjectsOf(build.plan.LinkedUnits());
   CompiledObjects archived;
   std::string list;
@@ -79,31 +79,32 @@ absl::Status WriteOutputs(const HomeLab& home, const BuildRequest& request, cons
   for (const CompiledObject* object : linked) {
     for (const auto& [source, borrowed] : object->part)
       absl::StrAppend(&list, source, "\t", object->stem, ".o\n");
-    if (object->first_source() == home.lab + "/program.cc") {
+    if (object->first_source() == local.lab + "/program.cc") {
       const absl::StatusOr<std::string> bytes = ReadTextFile(object->stem + ".o");
-      status.Update(bytes.ok() ? WriteIfChanged(home.PathOf("program.o"), *bytes) : bytes.status());
+      status.Update(bytes.ok() ? WriteIfChanged(local.PathOf("program.o"), *bytes)
+                               : bytes.status());
     } else {
       archived.push_back(object);
     }
   }
   std::ranges::copy(build.compiler->ObjectsOf(usable), std::back_inserter(archived));
-  status.Update(JoinObjects(linked, request, request.own_templates, home.PathOf("joined.o")));
-  status.Update(WriteIfChanged(home.PathOf("archived.txt"), ListForAr(archived)));
-  status.Update(WriteIfChanged(home.PathOf("solution_version.cc"),
+  status.Update(JoinObjects(linked, request, request.own_templates, local.PathOf("joined.o")));
+  status.Update(WriteIfChanged(local.PathOf("archived.txt"), ListForAr(archived)));
+  status.Update(WriteIfChanged(local.PathOf("solution_version.cc"),
                                "// " + build.compiler->FingerprintOfObjects(archived) + "\n"));
-  status.Update(WriteIfChanged(home.PathOf("server_objects.txt"), list));
+  status.Update(WriteIfChanged(local.PathOf("server_objects.txt"), list));
   return status;
 }
 
-bool HasOutputs(const HomeLab& home) {
+bool HasOutputs(const LocalLab& local) {
   return std::ranges::all_of(
-      kOutputs, [&](const char* name) { return std::filesystem::exists(home.PathOf(name)); });
+      kOutputs, [&](const char* name) { return std::filesystem::exists(local.PathOf(name)); });
 }
 
-absl::Status WriteCoveredObject(const HomeLab& home, const BuildRequest& request,
+absl::Status WriteCoveredObject(const LocalLab& local, const BuildRequest& request,
                                 const LocalBuild& build) {
   const CompiledObjects linked = build.compiler->ObjectsOf(build.plan.LinkedUnits());
-  const std::string object = home.PathOf("covered.o");
+  const std::string object = local.PathOf("covered.o");
   const std::string record = object + ".version";
   const std::string version = build.compiler->FingerprintOfObjects(linked);
   if (std::filesystem::exists(object) && ReadTextFile(record).value_or("") == version) {
