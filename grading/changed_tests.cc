@@ -10,7 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "grading/judge_version.h"
-#include "runner/sdk.h"
+#include "runner/source_set.h"
 
 namespace grading {
 
@@ -28,9 +28,9 @@ Remarks RemarkOnChangedTests(const Site& site, const Catalog& catalog, const Sto
     const bool has_reference_below = raft == "reference";
     const auto [judge, is_new] = judges.try_emplace({result->stage(), has_reference_below});
     if (is_new) {
-      const Sdk sdk =
-          SdkOf(catalog.labs, LabOf(catalog.labs, test->program), has_reference_below, site.root);
-      judge->second = JudgeVersion(site, test->program, sdk, result->stage()).value_or("");
+      const SourceSet source_set = SourceSetOf(catalog.labs, LabOf(catalog.labs, test->program),
+                                               has_reference_below, site.root);
+      judge->second = JudgeVersion(site, test->program, source_set, result->stage()).value_or("");
     }
     if (!judge->second.empty() && judge->second != result->judge) changed.insert(result->stage());
   }

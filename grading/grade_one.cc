@@ -54,7 +54,7 @@ bool IsSkeleton(const Lab& lab, const Stage& stage, const Submission& submission
 // Adds the files and the findings of the submission that concern the stage.
 void AddIntake(const GradingPlan& plan, const Stage& stage, const Submission& submission,
                const Site& site, StoredResult* result) {
-  result->files = FilesOfLab(submission, SdkOfStage(plan, stage, site));
+  result->files = FilesOfLab(submission, SourceSetOfStage(plan, stage, site));
   result->digest = DigestOf(result->files);
   result->findings = FindingsOfStage(submission.findings, stage.name);
   const bool is_whole =
@@ -169,8 +169,8 @@ absl::StatusOr<bool> GradeSubmission(const GradingPlan& plan, const SubmissionPa
   ASSIGN_OR_RETURN(const auto counting, ReadResults(out_dir, from.name));
   // Withdrawn versions are named too, so that the record does not depend on which entries count.
   const auto record = [&](const StoredResult& result, const std::string& files) {
-    const Sdk sdk = SdkOfStage(plan, result.score.stage, site);
-    const std::string guessed_digest = DigestOf(FilesOfLab(*submission, sdk));
+    const SourceSet source_set = SourceSetOfStage(plan, result.score.stage, site);
+    const std::string guessed_digest = DigestOf(FilesOfLab(*submission, source_set));
     std::set<std::string> replaces;
     for (const StoredResult& old : stored) {
       if (HasSameUpload(old, result) || IsUploadOfOldIntake(old, result, guessed_digest))

@@ -53,7 +53,7 @@ std::string WhatJudges(std::string_view program) {
 }  // namespace
 
 absl::StatusOr<std::string> JudgeVersion(const Site& site, const std::string& program,
-                                         const Sdk& sdk, const std::string& stage) {
+                                         const SourceSet& source_set, const std::string& stage) {
   std::string judge = site.JudgePath(program);
   std::string parts;
   if (const auto of_course = ReadTextFile(site.build + "/judged_by/" + stage); of_course.ok()) {
@@ -70,12 +70,12 @@ absl::StatusOr<std::string> JudgeVersion(const Site& site, const std::string& pr
     parts += judges;
   }
   parts += ReadTextFile(SeedPlanPath(site.root, FolderOf(program))).value_or("");
-  std::vector<std::string> paths = GivenFiles(sdk, site.root);
-  paths.insert(paths.end(), sdk.unseen.begin(), sdk.unseen.end());
-  for (const std::string& path : OpaqueFiles(sdk, site.root)) {
+  std::vector<std::string> paths = GivenFiles(source_set, site.root);
+  paths.insert(paths.end(), source_set.unseen.begin(), source_set.unseen.end());
+  for (const std::string& path : OpaqueFiles(source_set, site.root)) {
     paths.push_back(absl::StrCat(kOpaqueFolder, "/", path));
   }
-  for (const std::string& path : sdk.replaceable) {
+  for (const std::string& path : source_set.replaceable) {
     ASSIGN_OR_RETURN(const std::string text, ReadSkeleton(site.root, path));
     absl::StrAppend(&parts, path, " ", Sha256Hex(text), "\n");
   }

@@ -16,7 +16,8 @@ namespace grading {
 // other results, but not if only the tests' comments, titles or points have changed. With `stage`,
 // it also ignores a course's tests of other stages (handout/course/judged_by.py).
 absl::StatusOr<std::string> JudgeVersion(const Site& site, const std::string& program,
-                                         const Sdk& sdk, const std::string& stage = "");
+                                         const SourceSet& source_set,
+                                         const std::string& stage = "");
 
 // The project's commit, or "none" outside of a git clone.
 std::string CommitOfFramework();

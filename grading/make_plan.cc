@@ -61,8 +61,9 @@ absl::Status MakePlan(const GradeOptions& options, const Site& site, const Catal
   plan->framework = absl::StrCat(Version(), ", commit ", CommitOfFramework());
   plan->compiler = CompilerVersion();
   for (const Stage& stage : plan->catalog.stages) {
-    ASSIGN_OR_RETURN(plan->judges[stage.name],
-                     JudgeVersion(site, stage.program, SdkOfStage(*plan, stage, site), stage.name));
+    ASSIGN_OR_RETURN(
+        plan->judges[stage.name],
+        JudgeVersion(site, stage.program, SourceSetOfStage(*plan, stage, site), stage.name));
   }
   const bool runs_tests = !options.plan && !options.merge;
   return runs_tests ? TryMachine(site) : absl::OkStatus();

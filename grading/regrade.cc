@@ -40,9 +40,11 @@ absl::StatusOr<StoredResult> Reopened(const GradingPlan& plan, const Stage& stag
     std::erase_if(result.findings, [](const Finding& it) { return it.kind == kOtherCompiler; });
   }
   // On the reference's Raft, the student's own Raft is no part of the version.
-  const Sdk sdk = SdkOfStage(plan, stage, site);
-  const auto is_not_used = [&](const TakenFile& file) { return IsInReference(sdk, file.path); };
-  if (!sdk.unseen.empty() && std::erase_if(result.files, is_not_used) > 0) {
+  const SourceSet source_set = SourceSetOfStage(plan, stage, site);
+  const auto is_not_used = [&](const TakenFile& file) {
+    return IsInReference(source_set, file.path);
+  };
+  if (!source_set.unseen.empty() && std::erase_if(result.files, is_not_used) > 0) {
     result.digest = DigestOf(result.files);
   }
   BeginResult(plan, stage, &result);

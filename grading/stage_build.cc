@@ -30,19 +30,19 @@ namespace {
 using FilePaths = std::vector<std::string>;
 
 // Does a given file include the header of this file? Then its lab cannot be built without it.
-bool IsUsedByGivenFiles(const std::string& path, const Sdk& sdk, const Site& site) {
+bool IsUsedByGivenFiles(const std::string& path, const SourceSet& source_set, const Site& site) {
   const std::string header = absl::StrCat("\"", path.substr(0, path.rfind('.')), ".h\"");
-  return std::ranges::any_of(sdk.files, [&](const std::string& given) {
+  return std::ranges::any_of(source_set.files, [&](const std::string& given) {
     return absl::StrContains(ReadTextFile(site.root + "/" + given).value_or(""), header);
   });
 }
 
 absl::StatusOr<EditableFile> DescribeFile(const std::string& path, const std::vector<Lab>& labs,
-                                          const Sdk& sdk, const Site& site) {
+                                          const SourceSet& source_set, const Site& site) {
   ASSIGN_OR_RETURN(std::string skeleton, ReadSkeleton(site.root, path));
-  const bool is_optional = std::ranges::count(sdk.replaceable, path) > 0;
+  const bool is_optional = std::ranges::count(source_set.replaceable, path) > 0;
   return EditableFile{.path = path,
-                      .required = !is_optional && IsUsedByGivenFiles(path, sdk, site),
+                      .required = !is_optional && IsUsedByGivenFiles(path, source_set, site),
                       .is_needed = false,
                       .skeleton = std::move(skeleton),
                       .given = LabOf(labs, ParentOf(path) + "_tests").manifest.given,
@@ -59,13 +59,14 @@ class StageBuilder {
   absl::StatusOr<StudentBuild> Build(int last, const Sandbox& sandbox) {
     StudentBuildRequest request = request_;
     for (const std::string& path : listed_) {
-      const bool is_known = std::ranges::count(request.sdk.replaceable, path) > 0;
+      const bool is_known = std::ranges::count(request.source_set.replaceable, path) > 0;
       const bool is_taken = std::ranges::count(request.taken, path) > 0;
-      if (!is_known && !is_taken && Need(path) > last) request.sdk.replaceable.push_back(path);
+      if (!is_known && !is_taken && Need(path) > last)
+        request.source_set.replaceable.push_back(path);
     }
     // A broken source stays broken as long as its headers stay.
-    const bool is_same =
-        request.taken == tried_.taken && request.sdk.replaceable == tried_.sdk.replaceable;
+    const bool is_same = request.taken == tried_.taken &&
+                         request.source_set.replaceable == tried_.source_set.replaceable;
     if (has_tried_ && (is_same || (!failed_.broken.empty() && !headers_changed_))) return failed_;
     tried_ = request;
     has_tried_ = true;
@@ -134,7 +135,7 @@ absl::StatusOr<LabBuild> BuildSelection(const GradingPlan& plan, std::vector<Sta
                                  .added = submission.added,
                                  .untouched = submission.untouched,
                                  .tree = site.root,
-                                 .sdk = SdkOfStage(plan, stages[0], site),
+                                 .source_set = SourceSetOfStage(plan, stages[0], site),
                                  .library = absl::StrCat(folder, "/", lab.folder, ".so"),
                                  .node_host = site.NodeHostPath(),
                                  .on_compile = plan.on_compile,
@@ -142,9 +143,9 @@ absl::StatusOr<LabBuild> BuildSelection(const GradingPlan& plan, std::vector<Sta
                                  .kept_folder = plan.kept_folder,
                                  .jobs = plan.jobs,
                                  .deadline = plan.budget.deadline()};
-  for (const TakenFile& file : FilesOfLab(submission, request.sdk))
+  for (const TakenFile& file : FilesOfLab(submission, request.source_set))
     request.taken.push_back(file.path);
-  StageBuilder builder(lab, StudentsFiles(plan.catalog.labs, request.sdk), request);
+  StageBuilder builder(lab, StudentsFiles(plan.catalog.labs, request.source_set), request);
   // After each failure, the files of the last stage go, and with them the stages that need them.
   while (!stages.empty()) {
     const int last = StageNumber(lab, stages.back().name);
@@ -212,9 +213,9 @@ absl::StatusOr<std::string> FolderToReplay(const std::string& path, const Test& 
 
 }  // namespace
 
-Sdk SdkOfStage(const GradingPlan& plan, const Stage& stage, const Site& site) {
+SourceSet SourceSetOfStage(const GradingPlan& plan, const Stage& stage, const Site& site) {
   const std::vector<Lab>& labs = plan.catalog.labs;
-  return SdkOf(labs, LabOf(labs, stage.program), plan.reference_raft, site.root);
+  return SourceSetOf(labs, LabOf(labs, stage.program), plan.reference_raft, site.root);
 }
 
 absl::StatusOr<std::vector<EditableFile>> SelectEditable(const GradingPlan& plan,
@@ -222,11 +223,12 @@ absl::StatusOr<std::vector<EditableFile>> SelectEditable(const GradingPlan& plan
   std::vector<EditableFile> editable;
   for (const Stage& stage : plan.catalog.stages) {
     const Lab& lab = LabOf(plan.catalog.labs, stage.program);
-    const Sdk sdk = SdkOfStage(plan, stage, site);
-    for (const std::string& path : StudentsFiles(plan.catalog.labs, sdk)) {
+    const SourceSet source_set = SourceSetOfStage(plan, stage, site);
+    for (const std::string& path : StudentsFiles(plan.catalog.labs, source_set)) {
       auto file = std::ranges::find(editable, path, &EditableFile::path);
       if (file == editable.end()) {
-        ASSIGN_OR_RETURN(EditableFile described, DescribeFile(path, plan.catalog.labs, sdk, site));
+        ASSIGN_OR_RETURN(EditableFile described,
+                         DescribeFile(path, plan.catalog.labs, source_set, site));
         file = editable.insert(file, std::move(described));
       }
       if (FirstNeed(lab, path) > StageNumber(lab, stage.name)) continue;
@@ -242,7 +244,7 @@ absl::StatusOr<Submission> TakeForPlan(const GradingPlan& plan, const Submission
                                        const std::string& folder) {
   std::set<std::string> ours;
   for (const Stage& stage : plan.catalog.stages) {
-    const FilePaths given = GivenFiles(SdkOfStage(plan, stage, site), site.root);
+    const FilePaths given = GivenFiles(SourceSetOfStage(plan, stage, site), site.root);
     ours.insert(given.begin(), given.end());
   }
   const Catalog& catalog = plan.catalog;
@@ -251,16 +253,17 @@ absl::StatusOr<Submission> TakeForPlan(const GradingPlan& plan, const Submission
       DocumentsOf(catalog.course.markings, catalog.stages, StagesOf(catalog.labs)));
 }
 
-std::vector<TakenFile> FilesOfLab(const Submission& submission, const Sdk& sdk) {
+std::vector<TakenFile> FilesOfLab(const Submission& submission, const SourceSet& source_set) {
   const auto is_reached = [&](const std::string& path) {
     return std::ranges::any_of(submission.outside, [&](const auto& of_lab) {
-      return std::ranges::count(sdk.folders, of_lab.first) > 0 && of_lab.second.contains(path);
+      return std::ranges::count(source_set.folders, of_lab.first) > 0 &&
+             of_lab.second.contains(path);
     });
   };
   std::vector<TakenFile> files;
   for (const TakenFile& file : submission.files) {
-    if (IsInReference(sdk, file.path)) continue;
-    if (IsStudents(sdk, file.path) || is_reached(file.path)) files.push_back(file);
+    if (IsInReference(source_set, file.path)) continue;
+    if (IsStudents(source_set, file.path) || is_reached(file.path)) files.push_back(file);
   }
   return files;
 }
@@ -276,9 +279,9 @@ absl::StatusOr<LabBuild> BuildLab(const GradingPlan& plan, const std::vector<Sta
       build(*submission.as_written, absl::StrCat(folder, "/", kAsWritten));
   if (!written.ok() || BuiltStages(*written) == stages.size()) return written;
 
-  const Sdk sdk = SdkOfStage(plan, stages[0], site);
-  const std::vector<TakenFile> plain_files = FilesOfLab(*submission.as_written, sdk);
-  const std::vector<TakenFile> guessed_files = FilesOfLab(submission, sdk);
+  const SourceSet source_set = SourceSetOfStage(plan, stages[0], site);
+  const std::vector<TakenFile> plain_files = FilesOfLab(*submission.as_written, source_set);
+  const std::vector<TakenFile> guessed_files = FilesOfLab(submission, source_set);
   if (guessed_files == plain_files) return written;
   absl::StatusOr<LabBuild> guessed = build(submission, folder);
   if (!guessed.ok() || BuiltStages(*guessed) > BuiltStages(*written)) return guessed;

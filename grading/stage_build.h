@@ -21,7 +21,7 @@ namespace grading {
 // The files that students edit in the labs of the plan.
 absl::StatusOr<std::vector<EditableFile>> SelectEditable(const GradingPlan& plan, const Site& site);
 
-Sdk SdkOfStage(const GradingPlan& plan, const Stage& stage, const Site& site);
+SourceSet SourceSetOfStage(const GradingPlan& plan, const Stage& stage, const Site& site);
 
 // TakeSubmission() for the labs of the plan.
 absl::StatusOr<Submission> TakeForPlan(const GradingPlan& plan, const SubmissionPath& from,
@@ -29,7 +29,7 @@ absl::StatusOr<Submission> TakeForPlan(const GradingPlan& plan, const Submission
                                        const std::string& folder);
 
 // The files of the submission that the lab's servers may be built from.
-std::vector<TakenFile> FilesOfLab(const Submission& submission, const Sdk& sdk);
+std::vector<TakenFile> FilesOfLab(const Submission& submission, const SourceSet& source_set);
 
 struct LabBuild {
   std::map<std::string, StudentBuild> stages;  // without those that lack a file

@@ -119,7 +119,7 @@ void BeginResult(const GradingPlan& plan, const Stage& stage, StoredResult* resu
 absl::Status PlanRuns(const GradingPlan& plan, const Site& site, StoredResult* result) {
   ASSIGN_OR_RETURN(const auto seeds, SeedsFor(plan, result->score.stage));
   result->runs.seeds = seeds;
-  const bool is_on_reference = !SdkOfStage(plan, result->score.stage, site).unseen.empty();
+  const bool is_on_reference = !SourceSetOfStage(plan, result->score.stage, site).unseen.empty();
   std::string runs = absl::StrCat(plan.compiler, "\n", CompilerOptions(), "\n",
                                   is_on_reference ? "reference\n" : "", plan.strategy, "\n",
                                   absl::StrJoin(seeds, " "));

@@ -243,7 +243,7 @@ absl::Status SandboxedCompiler::Finish(Job* job, std::string_view report) {
 }
 
 absl::StatusOr<CompiledUnit> SandboxedCompiler::CompileOwn(const Job& job) const {
-  ASSIGN_OR_RETURN(CompilerRun run, toolchain_.Compile(job.unit, request_.sdk, job.stem));
+  ASSIGN_OR_RETURN(CompilerRun run, toolchain_.Compile(job.unit, request_.source_set, job.stem));
   return CompiledUnit{.run = std::move(run)};
 }
 
@@ -254,9 +254,9 @@ absl::StatusOr<CompiledUnit> SandboxedCompiler::CompileShared(const Job& job) co
   RETURN_IF_ERROR(clean.Prepare());
   for (const auto& [path, text] : job.shared->files)
     RETURN_IF_ERROR(WriteSource(clean, path, text));
-  Sdk sdk;
-  if (!job.shared->lab.empty()) sdk.folders = {job.shared->lab};
-  ASSIGN_OR_RETURN(CompilerRun run, clean.Compile(job.unit, sdk, "0"));
+  SourceSet source_set;
+  if (!job.shared->lab.empty()) source_set.folders = {job.shared->lab};
+  ASSIGN_OR_RETURN(CompilerRun run, clean.Compile(job.unit, source_set, "0"));
   std::optional<std::string> object =
       ReadFileBelow(clean.objects(), "0.o", request_.limits.file_bytes);
   RETURN_IF_ERROR(RemoveFromBuild(folder));

@@ -15,8 +15,8 @@
 #include "absl/strings/str_split.h"
 #include "grading/submissions/student_build.h"
 #include "runner/isolation.h"
-#include "runner/sdk.h"
 #include "runner/solution/diagnostics.h"
+#include "runner/source_set.h"
 #include "runner/system/status_macros.h"
 
 namespace grading {

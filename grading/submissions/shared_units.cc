@@ -12,8 +12,8 @@ namespace {
 
 // The top folder comes first in the search path, so a file outside the labs may shadow any system header.
 bool MayShadowHeaders(const PlanInput& input) {
-  return std::ranges::any_of(input.texts,
-                             [&](const auto& file) { return !IsStudents(input.sdk, file.first); });
+  return std::ranges::any_of(
+      input.texts, [&](const auto& file) { return !IsStudents(input.source_set, file.first); });
 }
 
 // The absence of another lab's file would not be an error there.
@@ -29,7 +29,7 @@ std::map<Unit, SharedUnit> FindSharedUnits(const PlanInput& input, const Texts& 
   Outlines outlines;
   for (const auto& [path, text] : input.texts) outlines[path] = {};
   for (const auto& [path, text] : input.stand_ins) outlines[path] = {};
-  for (const std::string& path : input.sdk.unseen) outlines[path] = {};
+  for (const std::string& path : input.source_set.unseen) outlines[path] = {};
   for (const auto& [path, text] : given) {
     Outline& outline = outlines[path] = OutlineOf(text);
     outline.includes.insert(outline.includes.end(), outline.probes.begin(), outline.probes.end());
@@ -39,7 +39,7 @@ std::map<Unit, SharedUnit> FindSharedUnits(const PlanInput& input, const Texts& 
     return !given.contains(path) || outlines.at(path).has_computed_include;
   };
   std::map<Unit, SharedUnit> units;
-  for (const std::string& source : input.sdk.sources) {
+  for (const std::string& source : input.source_set.sources) {
     if (!given.contains(source)) continue;
     std::set<std::string> files = HeadersOf(source, outlines);
     files.insert(source);
@@ -52,8 +52,8 @@ std::map<Unit, SharedUnit> FindSharedUnits(const PlanInput& input, const Texts& 
 std::map<std::string, SharedUnit> FindLabsBelow(const PlanInput& input, const Texts& given) {
   if (MayShadowHeaders(input)) return {};
   std::map<std::string, SharedUnit> labs;
-  for (size_t below = 1; below < input.sdk.folders.size(); ++below) {
-    const std::string& lab = input.sdk.folders[below];
+  for (size_t below = 1; below < input.source_set.folders.size(); ++below) {
+    const std::string& lab = input.source_set.folders[below];
     Texts files;
     for (const Texts* texts : {&input.texts, &input.stand_ins, &given}) {
       for (const auto& file : *texts) {

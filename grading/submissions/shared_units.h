@@ -19,7 +19,7 @@ struct SharedUnit {
   std::string lab = {};       // its folder, if the files are a student's
 };
 
-// The sources of `input.sdk` that read no file of the submission. `given` has the texts of GivenFiles().
+// The sources of `input.source_set` that read no file of the submission. `given` has the texts of GivenFiles().
 std::map<Unit, SharedUnit> FindSharedUnits(const PlanInput& input, const Texts& given);
 
 // By the folder of each student's lab below the one that is built, such as raft/: what its units see. An unchanged Raft

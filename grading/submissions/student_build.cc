@@ -35,7 +35,7 @@ class Builder {
       : request_(request),
         sandbox_(sandbox),
         compiler_(sandbox, request, scratch.path()),
-        input_{.sdk = request.sdk,
+        input_{.source_set = request.source_set,
                .added = request.added,
                .untouched = request.untouched,
                .node_host = request.node_host} {
@@ -62,9 +62,10 @@ class Builder {
   using Role = LinkSource::Role;
 
   void ShowProgress(const Unit& unit) {
-    const Sdk& sdk = request_.sdk;
+    const SourceSet& source_set = request_.source_set;
     std::set<std::string> all = compiled_;
-    for (const auto* paths : {&sdk.unseen, &sdk.sources, &sdk.replaceable, &request_.taken}) {
+    for (const auto* paths :
+         {&source_set.unseen, &source_set.sources, &source_set.replaceable, &request_.taken}) {
       for (const std::string& it : *paths) {
         if (IsSource(it)) all.insert(it);
       }
@@ -87,7 +88,7 @@ class Builder {
   }
 
   absl::Status AddGivenFiles() {
-    for (const std::string& path : GivenFiles(request_.sdk, request_.tree)) {
+    for (const std::string& path : GivenFiles(request_.source_set, request_.tree)) {
       ASSIGN_OR_RETURN(const std::string text, Copy(request_.tree, path));
       given_[path] = text;
     }
@@ -98,8 +99,8 @@ class Builder {
   absl::Status AddReference() {
     const std::string opaque = absl::StrCat(request_.tree, "/", kOpaqueFolder);
     std::map<std::string, std::string> roots;  // by path
-    for (const std::string& path : request_.sdk.unseen) roots[path] = request_.tree;
-    for (const std::string& path : OpaqueFiles(request_.sdk, request_.tree)) {
+    for (const std::string& path : request_.source_set.unseen) roots[path] = request_.tree;
+    for (const std::string& path : OpaqueFiles(request_.source_set, request_.tree)) {
       if (IsSource(path)) roots[path] = opaque;
       if (!IsHeader(path)) continue;
       RETURN_IF_ERROR(Copy(opaque, path).status());
@@ -155,11 +156,11 @@ class Builder {
 
   absl::Status AddStudentsFiles() {
     for (const std::string& path : request_.taken) {
-      if (IsInReference(request_.sdk, path)) continue;
+      if (IsInReference(request_.source_set, path)) continue;
       ASSIGN_OR_RETURN(const std::string text, Copy(request_.files, path));
       input_.texts[path] = text;
     }
-    for (const std::string& path : request_.sdk.replaceable) {
+    for (const std::string& path : request_.source_set.replaceable) {
       if (input_.texts.contains(path)) continue;
       ASSIGN_OR_RETURN(const std::string text, ReadSkeleton(request_.tree, path));
       RETURN_IF_ERROR(compiler_.Write(path, text));
@@ -272,9 +273,9 @@ class Builder {
 
 }  // namespace
 
-std::vector<std::string> OpaqueFiles(const Sdk& sdk, const std::string& tree) {
+std::vector<std::string> OpaqueFiles(const SourceSet& source_set, const std::string& tree) {
   std::set<std::string> folders;
-  for (const std::string& path : sdk.unseen) folders.insert(ParentOf(path));
+  for (const std::string& path : source_set.unseen) folders.insert(ParentOf(path));
   std::vector<std::string> paths;
   for (const std::string& folder : folders) {
     for (const std::string& name :

@@ -17,8 +17,8 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "runner/results/grade.h"
-#include "runner/sdk.h"
 #include "runner/solution/plan.h"
+#include "runner/source_set.h"
 #include "runner/system/sandbox.h"
 
 namespace grading {
@@ -32,7 +32,7 @@ struct StudentBuildRequest {
   std::set<std::string> added;      // those that the manifests do not list
   std::set<std::string> untouched;  // those that equal their skeleton
   std::string tree;                 // the project's sources
-  Sdk sdk;
+  SourceSet source_set;
   std::string library;                               // the output file; its folder must exist
   std::string node_host;                             // the program that will load it; may be empty
   SandboxLimits limits = {.cpu = absl::Seconds(60),  // for each compiled file
@@ -57,9 +57,9 @@ struct StudentBuild {
   std::string broken;             // the source whose errors are in the outcome
 };
 
-// The files in kOpaqueFolder for the reference of the Sdk. A header takes the place of the
+// The files in kOpaqueFolder for the reference of the SourceSet. A header takes the place of the
 // reference's headers, and a source is compiled with the reference.
-std::vector<std::string> OpaqueFiles(const Sdk& sdk, const std::string& tree);
+std::vector<std::string> OpaqueFiles(const SourceSet& source_set, const std::string& tree);
 
 // The result reports the student's mistakes. An error is a full disk, a sandbox that no longer
 // works, an interrupt (Cancelled), or the request's deadline (DeadlineExceeded).

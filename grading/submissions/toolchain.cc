@@ -100,7 +100,7 @@ bool Toolchain::BindPrecompiled(const std::string& file) {
   return false;
 }
 
-absl::StatusOr<CompilerRun> Toolchain::Compile(const Unit& unit, const Sdk& sdk,
+absl::StatusOr<CompilerRun> Toolchain::Compile(const Unit& unit, const SourceSet& source_set,
                                                const std::string& stem) const {
   std::string file = unit[0];
   if (unit.size() > 1) {
@@ -109,7 +109,7 @@ absl::StatusOr<CompilerRun> Toolchain::Compile(const Unit& unit, const Sdk& sdk,
     RETURN_IF_ERROR(WriteNewFile(sources_, file, TextOfUnit(unit)));
   }
   std::vector<std::string> arguments = absl::StrSplit(CompilerOptions(), ' ');
-  std::ranges::copy(IncludeOptions(sdk, file), std::back_inserter(arguments));
+  std::ranges::copy(IncludeOptions(source_set, file), std::back_inserter(arguments));
   arguments.insert(
       arguments.end(),
       {"-DLAB_SOLUTION=1", "-fdiagnostics-color=never", "-MD",

@@ -11,8 +11,8 @@
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
-#include "runner/sdk.h"
 #include "runner/solution/plan.h"
+#include "runner/source_set.h"
 #include "runner/system/run_limited.h"
 #include "runner/system/sandbox.h"
 
@@ -44,7 +44,7 @@ class Toolchain {
   const std::string& objects() const { return objects_; }
 
   // Writes the object `stem`.o. Several processes may compile at once if their stems differ.
-  absl::StatusOr<CompilerRun> Compile(const Unit& unit, const Sdk& sdk,
+  absl::StatusOr<CompilerRun> Compile(const Unit& unit, const SourceSet& source_set,
                                       const std::string& stem) const;
   // Writes the file `library`, and leaves no copy of it among the objects.
   absl::StatusOr<CompilerRun> Link(const std::vector<std::string>& stems, bool first_wins,

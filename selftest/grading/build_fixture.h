@@ -18,10 +18,10 @@
 
 namespace grading {
 
-inline Sdk SdkOfLab(const std::string& folder, bool reference_below) {
+inline SourceSet SourceSetOfLab(const std::string& folder, bool reference_below) {
   const auto labs = LoadLabs(RAFTLAB_SOURCE_DIR);
   EXPECT_TRUE(labs.ok()) << labs.status();
-  return SdkOf(*labs, LabOf(*labs, folder + "_tests"), reference_below, RAFTLAB_SOURCE_DIR);
+  return SourceSetOf(*labs, LabOf(*labs, folder + "_tests"), reference_below, RAFTLAB_SOURCE_DIR);
 }
 
 class BuildFixture : public FolderFixture {
@@ -31,7 +31,7 @@ class BuildFixture : public FolderFixture {
     std::filesystem::create_directories(folder_ / "raft");
     request_.files = folder_;
     request_.tree = RAFTLAB_SOURCE_DIR;
-    request_.sdk = SdkOfLab("raft", /*reference_below=*/false);
+    request_.source_set = SourceSetOfLab("raft", /*reference_below=*/false);
     request_.library = folder_ / "libserver.so";
   }
 
@@ -41,7 +41,7 @@ class BuildFixture : public FolderFixture {
   }
   // Leaves out the given sources, because they take seconds to compile.
   StudentBuild BuildAlone(const std::string& raft_cc) {
-    request_.sdk.sources = {};
+    request_.source_set.sources = {};
     Write("raft/raft.cc", raft_cc);
     return Build();
   }

@@ -19,7 +19,7 @@ namespace {
 void PrintHome(const std::string& path, const GradingPlan& plan, const Site& site) {
   DiskTree tree(path);
   const PlanInput input =
-      ReadPlanInput(&tree, SdkOfStage(plan, plan.catalog.stages[0], site), site.root);
+      ReadPlanInput(&tree, SourceSetOfStage(plan, plan.catalog.stages[0], site), site.root);
   for (const auto& [file, text] : input.texts) std::printf("home %s\n", file.c_str());
 }
 

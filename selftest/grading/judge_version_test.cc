@@ -51,10 +51,10 @@ TEST_F(JudgeVersionTest, GivenFilesCount) {
   std::ofstream(site_.build + "/sim.h") << "one";
   std::ofstream(site_.JudgePath("raft_tests"), std::ios::binary) << program_;
   const Site site{.root = site_.build, .build = site_.build};
-  const Sdk sdk{.files = {"sim.h"}};
-  const std::string version = *JudgeVersion(site, "raft_tests", sdk);
+  const SourceSet source_set{.files = {"sim.h"}};
+  const std::string version = *JudgeVersion(site, "raft_tests", source_set);
   std::ofstream(site_.build + "/sim.h") << "two";
-  EXPECT_NE(*JudgeVersion(site, "raft_tests", sdk), version);
+  EXPECT_NE(*JudgeVersion(site, "raft_tests", source_set), version);
 }
 
 TEST_F(JudgeVersionTest, AnotherFileIsNoJudge) {

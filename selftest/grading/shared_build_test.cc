@@ -30,9 +30,9 @@ class SharedBuildTest : public BuildFixture {
     request_.shared_folder = folder_ / "shared";
     std::filesystem::create_directories(request_.shared_folder);
     request_.jobs = [] { return 3; };
-    request_.sdk = {.folders = {"raft"},
-                    .sources = {"raft/given.cc"},
-                    .labs = {{"raft", {"raft/raft.cc"}, {}}}};
+    request_.source_set = {.folders = {"raft"},
+                           .sources = {"raft/given.cc"},
+                           .labs = {{"raft", {"raft/raft.cc"}, {}}}};
     Give(kPrecompiled, "");
     Give(kExports, "{ global: *; };");
     Give("sim/word.h", "#define WORD \"our word\"\n");
@@ -42,7 +42,8 @@ class SharedBuildTest : public BuildFixture {
 
   void Give(const std::string& path, const std::string& text) {
     FolderFixture::Write("tree/" + path, text);
-    if (std::ranges::count(request_.sdk.files, path) == 0) request_.sdk.files.push_back(path);
+    if (std::ranges::count(request_.source_set.files, path) == 0)
+      request_.source_set.files.push_back(path);
   }
 
   std::string BuiltLibrary() {
@@ -83,7 +84,7 @@ TEST_F(SharedBuildTest, AShadowedHeaderAffectsOnlyItsOwnSubmission) {
 }
 
 TEST_F(SharedBuildTest, AGivenSourceFindsAStudentsHeaderInAnotherLab) {
-  request_.sdk.folders.emplace_back("below");
+  request_.source_set.folders.emplace_back("below");
   Give("sim/word.h", "#include <theirs.h>\n");
   Write("below/theirs.h", "#define WORD \"their word\"\n");
   EXPECT_THAT(BuiltLibrary(), HasSubstr("their word"));
@@ -96,9 +97,9 @@ class LabBelowTest : public SharedBuildTest {
     SharedBuildTest::SetUp();
     if (found_.sandbox.kind() != Sandbox::Kind::kBubblewrap) GTEST_SKIP() << "needs bubblewrap";
     request_.kept_folder = folder_ / "kept";
-    request_.sdk.sources = {};
-    request_.sdk.folders.emplace_back("below");
-    request_.sdk.labs.push_back({"below", {"below/log.cc"}, {}});
+    request_.source_set.sources = {};
+    request_.source_set.folders.emplace_back("below");
+    request_.source_set.labs.push_back({"below", {"below/log.cc"}, {}});
     Write("below/word.h", "#define WORD \"first word\"\n");
     Write("below/log.cc", "#include <word.h>\nconst char* word = WORD;\n");
   }
@@ -138,8 +139,8 @@ TEST_F(LabBelowTest, StillSeesTheLabAboveIt) {
 }
 
 TEST_F(SharedBuildTest, TheReferenceIsCompiledOnceEvenIfItsSourcesCannotBeJoined) {
-  request_.sdk.sources = {};
-  request_.sdk.unseen = {"below/a.cc", "below/b.cc", "below/unguarded.h"};
+  request_.source_set.sources = {};
+  request_.source_set.unseen = {"below/a.cc", "below/b.cc", "below/unguarded.h"};
   FolderFixture::Write("tree/below/unguarded.h", "struct Once {};\n");
   FolderFixture::Write("tree/below/a.cc", "#include \"unguarded.h\"\nvoid FirstOfOurs() {}\n");
   FolderFixture::Write("tree/below/b.cc", "#include \"unguarded.h\"\nvoid SecondOfOurs() {}\n");
@@ -154,7 +155,7 @@ TEST_F(SharedBuildTest, TheReferenceIsCompiledOnceEvenIfItsSourcesCannotBeJoined
 
 // The header's text is empty in this tree, so only the precompiled one declares std::map.
 TEST_F(SharedBuildTest, EachKindOfSandboxUsesThePrecompiledHeader) {
-  request_.sdk.sources = {};
+  request_.source_set.sources = {};
   FolderFixture::Write("raft/raft.cc", "std::map<int, int>* mine;\n");
   for (const Sandbox& sandbox : {found_.sandbox, Sandbox(Sandbox::Kind::kNone)}) {
     const auto build = BuildStudent(request_, sandbox);
@@ -172,10 +173,10 @@ TEST_F(SharedBuildTest, TheDeadlineStopsAnEndlessCompiler) {
 }
 
 TEST(SharedUnits, AreTheGivenSourcesThatReadNothingOfTheStudent) {
-  PlanInput input = {.sdk = SdkOfLab("raft", /*reference_below=*/false),
+  PlanInput input = {.source_set = SourceSetOfLab("raft", /*reference_below=*/false),
                      .texts = {{"raft/raft.h", ""}}};
   Texts given;
-  for (const std::string& path : GivenFiles(input.sdk, RAFTLAB_SOURCE_DIR)) {
+  for (const std::string& path : GivenFiles(input.source_set, RAFTLAB_SOURCE_DIR)) {
     given[path] = *ReadTextFile(RAFTLAB_SOURCE_DIR "/" + path);
   }
   std::vector<std::string> sources;

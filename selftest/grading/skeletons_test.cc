@@ -2,8 +2,8 @@
 //
 // The grader recognises the skeleton of every stage, guided or bare.
 
-#include "runner/sdk.h"
 #include "runner/solution/outline.h"
+#include "runner/source_set.h"
 #include "runner/system/files.h"
 #include "selftest/grading/intake_fixture.h"
 

@@ -18,7 +18,7 @@ class SplitBuildTest : public BuildFixture {
  protected:
   void SetUp() override {
     BuildFixture::SetUp();
-    request_.sdk.sources = {};
+    request_.source_set.sources = {};
     Write("raft/raft.h", "#pragma once\nstruct Raft { const char* A(); const char* B(); };\n");
   }
   void WriteSource(const std::string& name, const std::string& code) {

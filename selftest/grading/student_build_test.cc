@@ -46,14 +46,14 @@ TEST_F(StudentBuildTest, TheReferenceBuilds) {
 
 // The assembler can copy every readable file into the object, and a server can print it.
 TEST_F(StudentBuildTest, AServiceOnTheReferencesRaftSeesNothingOfIt) {
-  request_.sdk = SdkOfLab("kvraft", /*reference_below=*/true);
-  std::erase(request_.sdk.sources, "kvraft/program.cc");
+  request_.source_set = SourceSetOfLab("kvraft", /*reference_below=*/true);
+  std::erase(request_.source_set.sources, "kvraft/program.cc");
   Write("raft/raft.cc", "#error the student's\n");
   std::string code =
       "#include \"raft/raft.h\"\nauto F(raft::Raft* it) { return it->GetState(); }\n";
   std::vector<std::string> paths = {"raft.unit0.cc", "../objects/0.o", "../objects/0.d",
                                     "../hidden/0.o"};
-  paths.insert(paths.end(), request_.sdk.unseen.begin(), request_.sdk.unseen.end());
+  paths.insert(paths.end(), request_.source_set.unseen.begin(), request_.source_set.unseen.end());
   for (const std::string& path : paths) {
     const bool is_replaced = path == "raft/raft.h" || path == "raft/messages.h";
     absl::StrAppend(&code, "#if __has_include(\"/build/sources/", path, "\")\n",
@@ -72,8 +72,8 @@ TEST_F(StudentBuildTest, AServiceOnTheReferencesRaftSeesNothingOfIt) {
 }
 
 TEST_F(StudentBuildTest, NoFileOfAnyReferenceIsThere) {
-  request_.sdk = SdkOfLab("shardkv", /*reference_below=*/false);
-  request_.sdk.sources = request_.sdk.replaceable = {};
+  request_.source_set = SourceSetOfLab("shardkv", /*reference_below=*/false);
+  request_.source_set.sources = request_.source_set.replaceable = {};
   std::string code;
   const std::vector<Lab> labs = *LoadLabs(RAFTLAB_SOURCE_DIR);
   for (const Lab& lab : labs) {
@@ -89,10 +89,10 @@ TEST_F(StudentBuildTest, NoFileOfAnyReferenceIsThere) {
 // Lab 4 is built without the student's lab 3, which may be broken. The skeleton stands in for
 // optional files.
 TEST_F(StudentBuildTest, ShardsDoNotNeedTheStudentsLab3) {
-  request_.sdk = SdkOfLab("shardkv", /*reference_below=*/false);
+  request_.source_set = SourceSetOfLab("shardkv", /*reference_below=*/false);
   for (const char* lab : {"raft", "shardkv"}) HandIn(RAFTLAB_SOURCE_DIR "/handout/skeletons", lab);
   std::erase_if(request_.taken, [&](const std::string& path) {
-    return std::ranges::count(request_.sdk.replaceable, path) > 0;
+    return std::ranges::count(request_.source_set.replaceable, path) > 0;
   });
   Write("kvraft/kv_server.cc", "#error the student's\n");
   const StudentBuild build = Build();
@@ -203,7 +203,7 @@ TEST_F(StudentBuildTest, ALargeObjectEnds) {
 // The build also works on a machine without bubblewrap.
 TEST_F(StudentBuildTest, BuildsWithoutASandbox) {
   Write("raft/raft.cc", "#include \"raft/messages.h\"\nint x;\n");
-  request_.sdk.sources = {};
+  request_.source_set.sources = {};
   const auto build = BuildStudent(request_, Sandbox(Sandbox::Kind::kNone));
   ASSERT_TRUE(build.ok()) << build.status();
   EXPECT_TRUE(build->outcome.ok) << build->outcome.output;

@@ -24,7 +24,7 @@ list(APPEND commands step_progress.cc earlier_stages.cc grader_check.cc isolatio
      submit_documents.cc submit_note.cc submit_trial.cc test_output.cc system/namespace_filter.cc
      system/run_limited.cc system/sandbox.cc)
 file(GLOB solution RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS solution/*.cc)
-list(APPEND solution linking.cc sdk.cc)
+list(APPEND solution linking.cc source_set.cc)
 list(REMOVE_ITEM solution solution/main.cc)
 file(GLOB sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc results/*.cc system/*.cc)
 list(REMOVE_ITEM sources ${commands} ${solution} tool.cc subcommands.cc main.cc)

@@ -13,7 +13,7 @@
 #include "absl/strings/str_replace.h"
 #include "runner/best_match.h"
 #include "runner/document_pictures.h"
-#include "runner/sdk.h"
+#include "runner/source_set.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
 

@@ -20,11 +20,11 @@
 #include "runner/commands.h"
 #include "runner/last_runs.h"
 #include "runner/results/terminal.h"
-#include "runner/sdk.h"
 #include "runner/solution/diagnostics.h"
 #include "runner/solution/local_build.h"
 #include "runner/solution/local_compiler.h"
 #include "runner/solution/remarks.h"
+#include "runner/source_set.h"
 #include "runner/submit_documents.h"
 #include "runner/submit_note.h"
 #include "runner/submit_trial.h"
@@ -138,10 +138,10 @@ class FreshCopy {
     LocalSettings settings = {
         .framework = top(), .folder = top(), .link = {CompilerPath()}, .library = library()};
     std::ranges::copy(LinkerOptions(top()), std::back_inserter(settings.link));
-    for (const std::string& lab : input_.sdk.folders) {
+    for (const std::string& lab : input_.source_set.folders) {
       ToolCommand command = absl::StrSplit(CompilerOptions(), ' ');
       command.insert(command.begin(), CompilerPath());
-      std::ranges::copy(IncludeOptions(input_.sdk, lab, top()), std::back_inserter(command));
+      std::ranges::copy(IncludeOptions(input_.source_set, lab, top()), std::back_inserter(command));
       // The last map that fits counts, and the first one is for the compiler's own folder.
       for (const char* end : {"=", "/="}) command.push_back("-ffile-prefix-map=" + top() + end);
       // LAB_STAFF begin
@@ -157,7 +157,7 @@ class FreshCopy {
   std::string WhyNot(const LocalBuild& build) const {
     // Each path must open from the student's folder. Of two matches, the longer one is replaced.
     std::map<std::string, std::string> places = {{top() + "/", ""}};
-    for (const std::string& path : GivenFiles(input_.sdk, site_.root)) {
+    for (const std::string& path : GivenFiles(input_.source_set, site_.root)) {
       if (site_.IsFolder()) places[tree_.PlaceOf(path)] = absl::StrCat(site_.root, "/", path);
     }
     std::string output = absl::StrReplaceAll(build.plan.failed.output, places);
@@ -304,8 +304,9 @@ absl::StatusOr<PlanInputs> ReadInputs(const std::vector<Stage>& stages,
   Texts first_read;  // two labs may share a file
   for (const Stage& stage : stages) {
     if (inputs.contains(stage.program)) continue;
-    const Sdk sdk = SdkOf(labs, LabOf(labs, stage.program), /*reference_below=*/false, site.root);
-    PlanInput input = ReadPlanInput(&tree, sdk, site.root);
+    const SourceSet source_set =
+        SourceSetOf(labs, LabOf(labs, stage.program), /*reference_below=*/false, site.root);
+    PlanInput input = ReadPlanInput(&tree, source_set, site.root);
     for (auto& [path, text] : input.texts) text = first_read.emplace(path, text).first->second;
     PrintLines(UncompiledSources(&tree, input));
     inputs.emplace(stage.program, std::move(input));
@@ -316,7 +317,7 @@ absl::StatusOr<PlanInputs> ReadInputs(const std::vector<Stage>& stages,
 // Adds or replaces the copy of the program's lab.
 absl::StatusOr<Packing> BuildCopy(const std::string& program, const PlanInput& input,
                                   const Site& site, FreshCopies* copies) {
-  const Paths given = GivenFiles(input.sdk, site.root);
+  const Paths given = GivenFiles(input.source_set, site.root);
   RETURN_IF_ERROR(CheckOriginals(site.root, given));
   ASSIGN_OR_RETURN(auto folder, ScratchFolder::Make());
   copies->erase(program);

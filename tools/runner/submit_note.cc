@@ -7,7 +7,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "labgob/json.h"
-#include "runner/sdk.h"
+#include "runner/source_set.h"
 #include "runner/system/process.h"
 
 namespace grading {

@@ -132,8 +132,8 @@ class LocalLabBuild {
     ASSIGN_OR_RETURN(const std::vector<Lab> labs, LoadLabs(framework));
     Lab lab = LabOf(labs, local_.lab + "_tests");
     if (request_.on_paxos) lab.manifest.builds_on.emplace_back("paxos");
-    const Sdk sdk = SdkOf(labs, lab, /*reference_below=*/false, framework);
-    input_ = ReadPlanInput(&tree_, sdk, framework);
+    const SourceSet source_set = SourceSetOf(labs, lab, /*reference_below=*/false, framework);
+    input_ = ReadPlanInput(&tree_, source_set, framework);
     input_.node_host = request_.node_host;
     return absl::OkStatus();
   }
@@ -167,7 +167,7 @@ class LocalLabBuild {
     std::ranges::copy(LinkerOptions(settings.framework), std::back_inserter(settings.link));
     std::ranges::copy(request_.link_options, std::back_inserter(settings.link));
     const bool is_first_build = !std::filesystem::exists(local_.PathOf(kLastPlan));
-    for (const std::string& folder : input_.sdk.folders) {
+    for (const std::string& folder : input_.source_set.folders) {
       const LocalLab lab = {local_.build, folder};
       settings.labs[folder] = CompilationOf(lab, "objects");
       settings.ready.merge(ReadySources(lab));

@@ -31,7 +31,7 @@ std::string ExceededLimitOf(const std::set<std::string>& files, const PlanInput&
   };
   std::map<std::string, Size> sizes;
   for (const std::string& path : files) {
-    Size& size = sizes[IsStudents(input.sdk, path) ? TopFolderOf(path) : ""];
+    Size& size = sizes[IsStudents(input.source_set, path) ? TopFolderOf(path) : ""];
     ++size.files;
     size.bytes += std::ssize(input.texts.at(path));
   }
@@ -59,7 +59,7 @@ std::vector<std::string> SourcesToTry(const PlanInput& input, const SignsBySourc
   std::set<std::string> paths;
   for (const auto& [path, text] : input.texts) paths.insert(path);
   std::vector<std::string> sources;
-  for (const LabFolder& lab : input.sdk.labs) {
+  for (const LabFolder& lab : input.source_set.labs) {
     std::set<std::string> codes;
     std::vector<std::string> of_lab = SourcesAmong(paths, lab);
     if (input.is_local) Sort(of_lab, {}, [&](const auto& it) { return signs.at(it); });
@@ -111,7 +111,8 @@ class Planner {
   LinkSources EachAlone() {
     LinkSources sources;
     for (const Unit& unit : input_.reference) sources.push_back({Register(unit), Role::kGiven});
-    for (const auto& path : input_.sdk.sources) sources.push_back({Register({path}), Role::kGiven});
+    for (const auto& path : input_.source_set.sources)
+      sources.push_back({Register({path}), Role::kGiven});
     for (const auto& path : sources_) {
       sources.push_back(
           {Register({path}), RoleOf(path), input_.is_local ? signs_.at(path) : BackupSigns()});
@@ -137,7 +138,7 @@ class Planner {
 
   absl::Status Announce(const std::vector<Unit>& units) {
     std::vector<Unit> all = units;
-    for (const auto* paths : {&input_.sdk.sources, &sources_}) {
+    for (const auto* paths : {&input_.source_set.sources, &sources_}) {
       for (const std::string& path : *paths) {
         const auto has_it = [&](const Unit& unit) { return std::ranges::count(unit, path) > 0; };
         if (std::ranges::none_of(units, has_it)) all.push_back({path});
@@ -195,7 +196,7 @@ class Planner {
     const auto symbols_of = [&](const std::string& path) -> absl::StatusOr<std::optional<Symbols>> {
       if (has_stopped_) return std::nullopt;
       ASSIGN_OR_RETURN(const Compilation compiled, compiler_->Compile(plan_.units.at(path)));
-      if (compiled.ok()) return ParseSymbols(compiled.symbols, input_.sdk.folders);
+      if (compiled.ok()) return ParseSymbols(compiled.symbols, input_.source_set.folders);
       NoteError(path);
       return std::nullopt;
     };
@@ -268,7 +269,8 @@ class Planner {
     const bool is_twin = !IsSource(path) && std::ranges::any_of(read, has_same_text);
     return std::ranges::any_of(read, [&](const std::string& includer) {
       const auto names_it = [&](const std::string& name) {
-        return std::ranges::count(PlacesOfInclude(includer, name, input_.sdk.folders), path) > 0;
+        return std::ranges::count(PlacesOfInclude(includer, name, input_.source_set.folders),
+                                  path) > 0;
       };
       const Outline& outline = outlines_.at(includer);
       if (std::ranges::any_of(outline.probes, names_it)) return true;
@@ -330,7 +332,7 @@ class Planner {
     for (const LinkSource& source : plan_.linking.linked) {
       if (source.role == Role::kGiven || source.role == Role::kStandIn) continue;
       ASSIGN_OR_RETURN(const Compilation compiled, compiler_->Compile(plan_.UnitOf(source)));
-      const Symbols symbols = ParseSymbols(compiled.symbols, input_.sdk.folders);
+      const Symbols symbols = ParseSymbols(compiled.symbols, input_.source_set.folders);
       const std::optional<std::string> symbol = FindReplacedSymbol(symbols, input_.node_host);
       if (!symbol.has_value()) continue;
       plan_.problems.push_back(
@@ -352,12 +354,13 @@ class Planner {
 
 }  // namespace
 
-PlanInput ReadPlanInput(SourceTree* tree, const Sdk& sdk, const std::string& framework) {
-  PlanInput input = {.sdk = sdk, .is_local = true};
-  const std::vector<std::string> given = GivenFiles(sdk, framework);
+PlanInput ReadPlanInput(SourceTree* tree, const SourceSet& source_set,
+                        const std::string& framework) {
+  PlanInput input = {.source_set = source_set, .is_local = true};
+  const std::vector<std::string> given = GivenFiles(source_set, framework);
   std::vector<std::string> listed;
-  for (const LabFolder& lab : sdk.labs) {
-    input.texts.merge(GatherFiles(tree, lab, sdk.folders, {given.begin(), given.end()}));
+  for (const LabFolder& lab : source_set.labs) {
+    input.texts.merge(GatherFiles(tree, lab, source_set.folders, {given.begin(), given.end()}));
     listed.insert(listed.end(), lab.listed.begin(), lab.listed.end());
   }
   for (const auto& [path, text] : input.texts) {

@@ -15,9 +15,9 @@
 
 #include "absl/status/statusor.h"
 #include "runner/linking.h"
-#include "runner/sdk.h"
 #include "runner/solution/source_tree.h"
 #include "runner/solution/units.h"
+#include "runner/source_set.h"
 
 namespace grading {
 
@@ -51,7 +51,7 @@ class SolutionCompiler {
 
 // All that a plan may choose from.
 struct PlanInput {
-  Sdk sdk;
+  SourceSet source_set;
   Texts texts;                       // the student's files
   std::set<std::string> added;       // those that are linked only if another source needs them
   std::set<std::string> untouched;   // those that equal their skeleton
@@ -64,7 +64,8 @@ struct PlanInput {
 };
 
 // Reads the input from a student's tree. `framework` is the tree with the given files.
-PlanInput ReadPlanInput(SourceTree* tree, const Sdk& sdk, const std::string& framework);
+PlanInput ReadPlanInput(SourceTree* tree, const SourceSet& source_set,
+                        const std::string& framework);
 
 struct BuildProblem {
   std::string text;

@@ -84,7 +84,7 @@ class ReadFiles {
   ReadFiles(const PlanInput& input, const DiskTree& tree, const std::string& framework,
             std::vector<std::string> our_folders)
       : input_(input), tree_(tree), framework_(framework), our_folders_(std::move(our_folders)) {
-    const std::vector<std::string> given = GivenFiles(input.sdk, framework);
+    const std::vector<std::string> given = GivenFiles(input.source_set, framework);
     given_.insert(given.begin(), given.end());
     our_folders_.push_back(framework);
   }
@@ -239,7 +239,7 @@ std::vector<std::string> UncompiledSources(SourceTree* tree, const PlanInput& in
   const auto add = [&](const std::string& path, const std::string& why) {
     remarks.push_back(PlainText(absl::StrCat(path, " is not part of your solution: ", why, ".")));
   };
-  for (const LabFolder& lab : input.sdk.labs) {
+  for (const LabFolder& lab : input.source_set.labs) {
     std::set<std::string> inside;
     for (const std::string& path : tree->FilesBelow(lab.name)) {
       inside.insert(path.substr(lab.name.size() + 1));
@@ -252,11 +252,12 @@ std::vector<std::string> UncompiledSources(SourceTree* tree, const PlanInput& in
     }
   }
   for (const auto& [path, text] : input.texts) {
-    if (IsStudents(input.sdk, path)) continue;
+    if (IsStudents(input.source_set, path)) continue;
     for (const std::string_view suffix : kSourceSuffixes) {
       const std::string source = std::filesystem::path(path).replace_extension(suffix);
       if (input.texts.contains(source) || !tree->Read(source).has_value()) continue;
-      add(source, absl::StrCat("only the sources in ", input.sdk.folders[0], "/ are compiled"));
+      add(source,
+          absl::StrCat("only the sources in ", input.source_set.folders[0], "/ are compiled"));
     }
   }
   return remarks;

@@ -4,8 +4,8 @@
 
 #include <filesystem>
 
-#include "runner/sdk.h"
 #include "runner/solution/outline.h"
+#include "runner/source_set.h"
 
 namespace grading {
 

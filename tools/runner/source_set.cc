@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "runner/sdk.h"
+#include "runner/source_set.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -46,43 +46,43 @@ std::string WithoutSolution(const std::string& text) {
 
 }  // namespace
 
-Sdk SdkOf(const std::vector<Lab>& labs, const Lab& lab, bool reference_below,
-          const std::string& tree) {
-  Sdk sdk = {.folders = {lab.folder},
-             .header_folders = {"sim", "labgob", "labrpc"},
-             .files = {kPrecompiled, kExports}};
+SourceSet SourceSetOf(const std::vector<Lab>& labs, const Lab& lab, bool reference_below,
+                      const std::string& tree) {
+  SourceSet source_set = {.folders = {lab.folder},
+                          .header_folders = {"sim", "labgob", "labrpc"},
+                          .files = {kPrecompiled, kExports}};
   for (const Lab& other : labs) {
     const bool is_below = IsIn(lab.manifest.builds_on, other.folder);
     const bool is_built = is_below || other.folder == lab.folder;
     const bool is_reference = is_below && reference_below;
-    if (is_below && !is_reference) sdk.folders.push_back(other.folder);
+    if (is_below && !is_reference) source_set.folders.push_back(other.folder);
     for (const std::string& name : CxxFilesIn(absl::StrCat(tree, "/", other.folder))) {
       const std::string path = absl::StrCat(other.folder, "/", name);
       if (!IsIn(other.manifest.given, name)) {
-        if (is_reference) sdk.unseen.push_back(path);
+        if (is_reference) source_set.unseen.push_back(path);
       } else if (IsHeader(name)) {
-        sdk.files.push_back(path);
+        source_set.files.push_back(path);
       } else if (is_built && !(is_below && name == "program.cc")) {
-        sdk.files.push_back(path);
-        sdk.sources.push_back(path);
+        source_set.files.push_back(path);
+        source_set.sources.push_back(path);
       }
     }
     if (!is_built) continue;
     if (!is_reference)
-      sdk.labs.push_back({other.folder, other.EditedPaths(), other.manifest.given});
+      source_set.labs.push_back({other.folder, other.EditedPaths(), other.manifest.given});
     const bool is_opaque =
         std::filesystem::exists(absl::StrCat(tree, "/", kOpaqueFolder, "/", other.folder));
     for (const std::string& file : other.manifest.optional) {
       if (is_reference && !(is_opaque && IsHeader(file))) continue;
-      sdk.replaceable.push_back(absl::StrCat(other.folder, "/", file));
+      source_set.replaceable.push_back(absl::StrCat(other.folder, "/", file));
     }
   }
-  return sdk;
+  return source_set;
 }
 
-std::vector<std::string> GivenHeaders(const Sdk& sdk, const std::string& tree) {
+std::vector<std::string> GivenHeaders(const SourceSet& source_set, const std::string& tree) {
   std::vector<std::string> headers;
-  for (const std::string& folder : sdk.header_folders) {
+  for (const std::string& folder : source_set.header_folders) {
     for (const std::string& name : CxxFilesIn(absl::StrCat(tree, "/", folder))) {
       if (IsHeader(name)) headers.push_back(absl::StrCat(folder, "/", name));
     }
@@ -90,9 +90,9 @@ std::vector<std::string> GivenHeaders(const Sdk& sdk, const std::string& tree) {
   return headers;
 }
 
-std::vector<std::string> GivenFiles(const Sdk& sdk, const std::string& tree) {
-  std::vector<std::string> paths = GivenHeaders(sdk, tree);
-  paths.insert(paths.end(), sdk.files.begin(), sdk.files.end());
+std::vector<std::string> GivenFiles(const SourceSet& source_set, const std::string& tree) {
+  std::vector<std::string> paths = GivenHeaders(source_set, tree);
+  paths.insert(paths.end(), source_set.files.begin(), source_set.files.end());
   const std::string checksums = ReadTextFile(absl::StrCat(tree, "/", kChecksums)).value_or("");
   std::erase_if(paths, [&](const std::string& path) {
     return !checksums.empty() && !absl::StrContains(checksums, absl::StrCat("  ", path, "\n"));
@@ -100,19 +100,19 @@ std::vector<std::string> GivenFiles(const Sdk& sdk, const std::string& tree) {
   return paths;
 }
 
-bool IsStudents(const Sdk& sdk, const std::string& path) {
-  return IsIn(sdk.folders, path.substr(0, path.find('/')));
+bool IsStudents(const SourceSet& source_set, const std::string& path) {
+  return IsIn(source_set.folders, path.substr(0, path.find('/')));
 }
 
-bool IsInReference(const Sdk& sdk, const std::string& path) {
-  return std::ranges::count(sdk.unseen, TopFolderOf(path), TopFolderOf) > 0;
+bool IsInReference(const SourceSet& source_set, const std::string& path) {
+  return std::ranges::count(source_set.unseen, TopFolderOf(path), TopFolderOf) > 0;
 }
 
-std::vector<std::string> StudentsFiles(const std::vector<Lab>& labs, const Sdk& sdk) {
+std::vector<std::string> StudentsFiles(const std::vector<Lab>& labs, const SourceSet& source_set) {
   std::vector<std::string> paths;
   for (const Lab& lab : labs) {
     for (const std::string& path : lab.EditedPaths()) {
-      if (IsStudents(sdk, path)) paths.push_back(path);
+      if (IsStudents(source_set, path)) paths.push_back(path);
     }
   }
   return paths;
@@ -153,11 +153,11 @@ int FirstNeed(const Lab& lab, const std::string& path) {
 std::string CompilerPath() { return ToolPath(RAFTLAB_CXX_COMPILER); }
 std::string CompilerOptions() { return RAFTLAB_COMPILER_OPTIONS; }
 
-std::vector<std::string> IncludeOptions(const Sdk& sdk, const std::string& source,
+std::vector<std::string> IncludeOptions(const SourceSet& source_set, const std::string& source,
                                         const std::string& top) {
   const std::string prefix = top == "." ? "" : top + "/";
   std::vector<std::string> options = {"-I" + top, "-include", prefix + kPrecompiled};
-  std::vector<std::string> folders = sdk.folders;
+  std::vector<std::string> folders = source_set.folders;
   const std::string own = source.substr(0, source.find_first_of("/."));
   std::stable_partition(folders.begin(), folders.end(),
                         [&](const std::string& folder) { return folder == own; });
