@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/time/clock.h"
-#include "runner/hopeless.h"
+#include "runner/early_stop.h"
 #include "runner/system/status_macros.h"
 
 namespace grading {
@@ -97,7 +97,7 @@ absl::Status Rounds::RunRound(const std::string& stage) {
   stages_.at(stage).next_place = end;
   if (end == 1) WidenForMainTasks(stage, results_, &campaign_.seed_plan);
   const bool may_be_stuck = end == 1 && seeds_.at(stage).size() > 1;
-  DropHopeless(stage, may_be_stuck ? StuckTests(results_) : std::set<std::string>());
+  DropStoppedTests(stage, may_be_stuck ? StuckTests(results_) : std::set<std::string>());
   return absl::OkStatus();
 }
 
@@ -140,7 +140,7 @@ void Rounds::Take(grading::Run run) {
   on_run_(++done_, --left_);
 }
 
-void Rounds::DropHopeless(const std::string& stage, const std::set<std::string>& stuck) {
+void Rounds::DropStoppedTests(const std::string& stage, const std::set<std::string>& stuck) {
   std::erase_if(campaign_.tests, [&](const Test& test) {
     const TestResult& result = results_[index_.at(test.name)];
     if (test.stage != stage) return false;

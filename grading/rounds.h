@@ -66,7 +66,7 @@ class Rounds {
   // The runs that the test still wants.
   int RunsLeft(const Test& test) const;
   void Take(grading::Run run);
-  void DropHopeless(const std::string& stage, const std::set<std::string>& stuck);
+  void DropStoppedTests(const std::string& stage, const std::set<std::string>& stuck);
   // Counts the missing seeds of the tests that were unfinished when the time was over.
   void CountMissing();
 

@@ -189,11 +189,11 @@ absl::Status RunRound(const Campaign& campaign, const Site& site, size_t end, Li
       round, site, [live](Run run) { live->Add(std::move(run)); }, [live] { live->Idle(); });
 }
 
-void StopHopelessTests(const Campaign& campaign, size_t seeds_done, LiveTable* live) {
+void StopFailingTests(const Campaign& campaign, size_t seeds_done, LiveTable* live) {
   if (seeds_done == 1) {
     for (const std::string& test : StuckTests(live->results())) live->Stop(test);
   }
-  if (!campaign.stops_hopeless_tests) return;
+  if (!campaign.stops_early) return;
   if (seeds_done == 1) {
     for (const std::string& test : TestsOfBrokenStages(live->results())) live->Stop(test);
   }
@@ -206,15 +206,15 @@ void StopHopelessTests(const Campaign& campaign, size_t seeds_done, LiveTable* l
 absl::Status RunRounds(const Campaign& campaign, const Site& site, LiveTable* live) {
   const size_t seeds = campaign.seeds.size();
   RETURN_IF_ERROR(RunRound(campaign, site, 1, live));
-  StopHopelessTests(campaign, 1, live);
+  StopFailingTests(campaign, 1, live);
   std::set<std::string> stages;
   for (const Test& test : campaign.tests) {
     if (stages.insert(test.stage).second)
       WidenForMainTasks(test.stage, live->results(), &live->plan());
   }
-  if (campaign.stops_hopeless_tests && std::ranges::any_of(live->results(), HasOnlyLosses)) {
+  if (campaign.stops_early && std::ranges::any_of(live->results(), HasOnlyLosses)) {
     RETURN_IF_ERROR(RunRound(campaign, site, kSeedsWithoutPass, live));
-    StopHopelessTests(campaign, kSeedsWithoutPass, live);
+    StopFailingTests(campaign, kSeedsWithoutPass, live);
   }
   RETURN_IF_ERROR(RunRound(campaign, site, seeds, live));
   // The tests that have failed in that round now want all seeds.

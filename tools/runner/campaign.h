@@ -16,7 +16,7 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "runner/catalog.h"
-#include "runner/hopeless.h"
+#include "runner/early_stop.h"
 #include "runner/results/causes.h"
 #include "runner/results/points.h"
 #include "runner/results/results.h"
@@ -70,8 +70,8 @@ struct Campaign {
   // If set, a run starts only if this function returns true.
   std::function<bool()> go_on;
   bool stops_at_failure = false;  // the results then lack the tests that have not run
-  // Stuck tests never get a second seed. With this flag, the other rules of hopeless.h apply, too.
-  bool stops_hopeless_tests = false;
+  // Stuck tests never get a second seed. With this flag, the other rules of early_stop.h apply, too.
+  bool stops_early = false;
   // A report costs several times as much as its run. Without this flag, a run may lack its report if
   // the test has failed in the same way with an earlier seed.
   bool needs_all_reports = true;

@@ -28,7 +28,7 @@ struct Trial {
 // Prints only a progress bar.
 absl::StatusOr<std::vector<TestResult>> RunQuietly(Campaign campaign, const Site& site) {
   campaign.prints_table = false;
-  campaign.stops_hopeless_tests = true;
+  campaign.stops_early = true;
   campaign.needs_all_reports = false;
   Results results = RunCampaign(campaign, site);
   if (results.interrupted_by != 0) return absl::CancelledError("the tests were interrupted.");

@@ -8,9 +8,9 @@
 #include "runner/coverage/comparison.h"
 #include "runner/coverage/coverage.h"
 #include "runner/earlier_stages.h"
+#include "runner/early_stop.h"
 #include "runner/grader_check.h"
 #include "runner/guided_steps.h"
-#include "runner/hopeless.h"
 #include "runner/isolation.h"
 #include "runner/last_mistakes.h"
 #include "runner/last_runs.h"
@@ -169,7 +169,7 @@ class TestPass {
     campaign_.Follow(catalog_);
     campaign_.prints_table = !HasShortOutput(options_);
     campaign_.stops_at_failure = options_.fail_fast;
-    campaign_.stops_hopeless_tests = !WantsAllSeeds(options_) && !options_.failed;
+    campaign_.stops_early = !WantsAllSeeds(options_) && !options_.failed;
     campaign_.needs_all_reports = WritesReports(options_) || options_.coverage;
     campaign_.on_answer = [this](const Job& job, const tests::Answer& answer) {
       if (checks_grader()) check_.Note(job, answer);

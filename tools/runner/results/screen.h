@@ -27,7 +27,7 @@ std::string StageRows(const ScoreSheet& sheet);
 // look like the stage's score. `is_rerun` means that each of these tests had failed before.
 std::string SubsetRow(const Results& results, bool is_rerun);
 
-// Says how many failing tests have not got all seeds (runner/hopeless.h). Empty if there is none.
+// Says how many failing tests have not got all seeds (runner/early_stop.h). Empty if there is none.
 std::string StoppedTestsText(const Results& results);
 
 // As in "raft.one-vote (costs 4.0 points in 2A; fails 3 tests)".

@@ -97,9 +97,9 @@ void Desk::Settle(const Ruling& ruling) {
   });
 }
 
-void Desk::Refuse(const std::function<bool(const Ticket&)>& is_hopeless) {
+void Desk::Refuse(const std::function<bool(const Ticket&)>& keeps_failing) {
   Settle([&](const Ticket& ticket) {
-    return is_hopeless(ticket) ? std::optional(Answer{}) : std::nullopt;
+    return keeps_failing(ticket) ? std::optional(Answer{}) : std::nullopt;
   });
 }
 

@@ -45,7 +45,7 @@ class Desk {
 
   // Answers each ticket for which the ruling has an answer.
   void Settle(const Ruling& ruling);
-  void Refuse(const std::function<bool(const Ticket&)>& is_hopeless);
+  void Refuse(const std::function<bool(const Ticket&)>& keeps_failing);
   // Gives the tickets without an entry to Raft, in one entry.
   void StartEntry();
   void LookAtRaft();

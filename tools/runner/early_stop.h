@@ -2,8 +2,8 @@
 //
 // Decides which failing tests get no more seeds. docs/points.md has the rules.
 
-#ifndef RAFTLAB_RUNNER_HOPELESS_H_
-#define RAFTLAB_RUNNER_HOPELESS_H_
+#ifndef RAFTLAB_RUNNER_EARLY_STOP_H_
+#define RAFTLAB_RUNNER_EARLY_STOP_H_
 
 #include <cstddef>
 #include <set>
@@ -55,4 +55,4 @@ class FloodWatch {
 
 }  // namespace grading
 
-#endif  // RAFTLAB_RUNNER_HOPELESS_H_
+#endif  // RAFTLAB_RUNNER_EARLY_STOP_H_

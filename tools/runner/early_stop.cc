@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "runner/hopeless.h"
+#include "runner/early_stop.h"
 
 #include <algorithm>
 #include <map>
