@@ -145,9 +145,9 @@ void Rounds::DropStoppedTests(const std::string& stage, const std::set<std::stri
     const TestResult& result = results_[index_.at(test.name)];
     if (test.stage != stage) return false;
     if (result.runs.empty()) return false;  // the budget has ended
-    const bool hopeless = KeepsFailing(result) || stuck.contains(test.name);
-    if (hopeless) dropped_.push_back(test.name);
-    return hopeless;
+    const bool stops = KeepsFailing(result) || stuck.contains(test.name);
+    if (stops) dropped_.push_back(test.name);
+    return stops;
   });
 }
 

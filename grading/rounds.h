@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Runs the tests of one submission in rounds, each with some of the seeds. So every test has early
-// results, and hopeless tests do not cost all seeds.
+// results, and tests that keep failing do not cost all seeds.
 
 #ifndef RAFTLAB_GRADING_ROUNDS_H_
 #define RAFTLAB_GRADING_ROUNDS_H_

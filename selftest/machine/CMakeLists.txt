@@ -1,7 +1,7 @@
 # Raftlab on machines that differ from ours. All of them are imitated here (docs/other-systems.md).
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 set(python ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR} BUILD=${PROJECT_BINARY_DIR} python3 -B)
-foreach(name clangd first_error jobs snapshot stale_builds old_python)
+foreach(name clangd first_error jobs pinned_build stale_builds old_python)
   raftlab_check(machine_${name} ABOUT ${the_launcher} COMMAND ${python} ${here}/${name}_test.py)
 endforeach()
 raftlab_check(real_old_python LONG NEEDS micromamba COMMAND ${python} ${here}/old_python_test.py --real)

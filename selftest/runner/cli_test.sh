@@ -65,7 +65,7 @@ echo Raft2A.ManyElections,some >>"$work/root/tests/raft/seeds.csv"
 expect 3 'seeds.csv, row 4 is not a test with its number of seeds' test 2A
 rm "$work/root/tests/raft/seeds.csv"
 
-# Hopeless tests get no more seeds, unless the user has named the seeds.
+# Tests that keep failing get no more seeds, unless the user has named the seeds.
 mkdir "$work/root/build"
 with FAKE_RULES='Raft2A.ReElection:*:safety'
 expect 1 '3 tests, 45 runs' test 2A

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Part of Raftlab, under the MIT License (see LICENSE).
 #
-# Stands in for the compiler, the linker, nm and objcopy in snapshot_test.py, and understands only that test's code.
+# Stands in for the compiler, the linker, nm and objcopy in source_stamp_test.py, and understands only that test's code.
 # An object is a text with one line for each function, in the format of nm.
 declare -A seen
 status=0 top="" files=() objects=()

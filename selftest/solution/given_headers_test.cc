@@ -24,9 +24,9 @@ TEST(GivenHeaders, TheFunctionsOfMembersCanBePassedByName) {
   const auto to_bytes = &raft::ToBytes;
   const std::function members_in = raft::MembersIn;
   std::string (*const without_members)(std::string_view) = raft::WithoutMembers;
-  const std::string snapshot = to_bytes(history[0]) + "state";
-  EXPECT_EQ(members_in(snapshot), history[0]);
-  EXPECT_EQ(without_members(snapshot), "state");
+  const std::string stamp = to_bytes(history[0]) + "state";
+  EXPECT_EQ(members_in(stamp), history[0]);
+  EXPECT_EQ(without_members(stamp), "state");
 }
 
 TEST(GivenHeaders, TheFunctionsOfMembersAcceptBraces) {

@@ -26,7 +26,7 @@ _COLOURS = {"fatal error": 31, "error": 31, "warning": 35, "note": 36}  # red, m
 _TROUBLES = {"killed": "has too little memory", "memory": "has too little memory", "disk": "has too little disk space"}
 _SECONDS_PER_COMPILATION = 8  # the framework's average on a slow machine
 
-# Gets the finished build folder while it is still locked, and returns the folder that the command uses (snapshot.py).
+# Gets the finished build folder while it is still locked, and returns the folder that the command uses (pinned_build.py).
 Pin = Callable[[Path], Path]
 
 

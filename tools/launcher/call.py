@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from tools.launcher.command_line import CommandLine
 from tools.launcher.processes import become, run_in_foreground
-from tools.launcher.snapshot import Snapshot
+from tools.launcher.pinned_build import PinnedBuild
 from tools.launcher.workspace import Workspace
 
 
@@ -16,10 +16,10 @@ class Call(NamedTuple):
     line: CommandLine
     labs: list[str]  # the folders of the labs that the command is about
     program: list[str]  # the row's program, module or script, with the user's arguments; empty if the row has none
-    snapshot: Snapshot  # empty unless the row takes one
+    pinned: PinnedBuild  # empty unless the row pins its build
 
     def finish_with_program(self) -> int:
-        """Replaces this process, unless the launcher must keep a snapshot until the program has ended."""
-        if not self.line.command.takes_snapshot:
+        """Replaces this process, unless the launcher must keep a pinned build until the program has ended."""
+        if not self.line.command.pins_build:
             become(self.program)
         return run_in_foreground(self.program)

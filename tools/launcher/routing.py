@@ -22,7 +22,7 @@ from tools.launcher.needed_labs import labs_named, tests_named
 from tools.launcher.packages import provide_packages
 from tools.launcher.processes import python_module
 from tools.launcher.progress import keep_progress
-from tools.launcher.snapshot import Snapshot
+from tools.launcher.pinned_build import PinnedBuild
 from tools.launcher.table import DEVELOPER, Command, Table, read_table
 from tools.launcher.updates import complete_update
 from tools.launcher.workspace import RELEASE, Kind, Workspace
@@ -139,12 +139,12 @@ def _run(workspace: Workspace, line: CommandLine) -> int:
         complete_update(workspace.root)
     if command.records_progress and workspace.work is not None:
         keep_progress(workspace.work, workspace.root)
-    with Snapshot(workspace, line, labs) as snapshot:
-        call = Call(workspace, line, labs, _provide_program(workspace, line, labs, snapshot), snapshot)
+    with PinnedBuild(workspace, line, labs) as pinned:
+        call = Call(workspace, line, labs, _provide_program(workspace, line, labs, pinned), pinned)
         function = _function_named(command.function) if command.function else Call.finish_with_program
         code: int = function(call) or 0
         if code <= FAILED:
-            snapshot.report_changes()
+            pinned.report_changes()
     return code
 
 
@@ -159,7 +159,7 @@ def _labs_of(workspace: Workspace, line: CommandLine) -> list[str]:
     return labs_named(workspace, line.values.get(source, []))
 
 
-def _provide_program(workspace: Workspace, line: CommandLine, labs: list[str], snapshot: Snapshot) -> list[str]:
+def _provide_program(workspace: Workspace, line: CommandLine, labs: list[str], pinned: PinnedBuild) -> list[str]:
     """Builds the targets, sets the variables that programs read (tools/runner/catalog.h), and returns the command."""
     command = line.command
     patterns = dict.fromkeys([*command.targets, *([] if workspace.has_sanitizer else command.unsanitized_targets),
@@ -171,9 +171,9 @@ def _provide_program(workspace: Workspace, line: CommandLine, labs: list[str], s
     if command.preset and not workspace.chosen_preset:  # the program itself is built already with the usual one
         program = workspace.provide([], path).program
         build = workspace._replace(chosen_preset=command.preset).provide(targets).build
-    elif command.takes_snapshot:
-        build, program = snapshot.provide(targets, path)
-        scenarios.offer_copies(labs, lambda: snapshot.enter_context(private_folder(workspace.root)))
+    elif command.pins_build:
+        build, program = pinned.provide(targets, path)
+        scenarios.offer_copies(labs, lambda: pinned.enter_context(private_folder(workspace.root)))
     else:
         build, program = workspace.provide(targets, path)
     os.environ.update(RAFTLAB_ROOT=str(workspace.root), RAFTLAB_BUILD=str(build), RAFTLAB_LABS="\n".join(labs))

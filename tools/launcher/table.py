@@ -112,7 +112,7 @@ class Command(NamedTuple):
     plays_scenarios: bool = False  # .play files are among its tests (scenarios.py)
     preset: str = ""  # of the targets, unless the user has chosen one
     jobs_compile: bool = False  # each of its --jobs needs the memory of a compiler, and not only that of a run
-    takes_snapshot: bool = False  # it reports on one version of the student's files (snapshot.py)
+    pins_build: bool = False  # it reports on one version of the student's files (pinned_build.py)
     records_progress: bool = False  # in .raftlab/ (progress.py)
     default_picture: str = ""  # the file that it may write without --html (pictures.py)
     prints_replays: bool = False  # its replay commands name the user's preset

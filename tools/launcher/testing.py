@@ -10,7 +10,7 @@ from tools.launcher.call import Call
 from tools.launcher.own_code import digest_of_code
 from tools.launcher.processes import run_in_foreground
 from tools.launcher.scenarios import twin_of
-from tools.launcher.snapshot import Snapshot
+from tools.launcher.pinned_build import PinnedBuild
 from tools.launcher.workspace import RELEASE
 
 _FIRST_SIGNAL = 128  # as an exit code
@@ -19,7 +19,7 @@ _WITHOUT_LOG = ("--from", "1e9")  # no run lasts so long, so a replay prints onl
 
 def run_tests(call: Call) -> int:
     for lab in call.labs:  # for `status`
-        os.environ[f"RAFTLAB_CODE_{lab}"] = call.snapshot.digests.get(lab) or digest_of_code(call.workspace, lab)
+        os.environ[f"RAFTLAB_CODE_{lab}"] = call.pinned.digests.get(lab) or digest_of_code(call.workspace, lab)
     if call.workspace.preset != RELEASE:
         return call.finish_with_program()
     # A run may show signs of a memory error, such as an impossible value. The tool then writes the test program
@@ -59,7 +59,7 @@ def _provide_both_ways(call: Call) -> bool:
     servers = [] if call.workspace.preset == RELEASE else ["server"]  # otherwise the tool builds them from its copy
     targets = [f"{lab}_{part}" for lab in call.labs for part in ("judge", "tests", *servers)]
     try:
-        build = call.snapshot.provide(["node_host", *targets]).build
+        build = call.pinned.provide(["node_host", *targets]).build
     except BuildFailed:
         return False
     os.environ["RAFTLAB_BUILD"] = str(build)
@@ -67,18 +67,18 @@ def _provide_both_ways(call: Call) -> bool:
 
 
 def _look_for_memory_error(call: Call, run: list[str]) -> None:
-    if call.snapshot.changed_files():  # the sanitizer would examine other code than the code that failed
+    if call.pinned.changed_files():  # the sanitizer would examine other code than the code that failed
         return
     # One row each for this and for the result, because the report is still on the screen.
     say("AddressSanitizer now looks for a memory error. Its first build takes minutes; Ctrl-C skips it.")
     run = [twin_of(run[0]), *run[1:]]
     workspace = call.workspace._replace(chosen_preset="asan")
-    snapshot = call.snapshot.enter_context(Snapshot(workspace, call.line, call.labs))
+    pinned = call.pinned.enter_context(PinnedBuild(workspace, call.line, call.labs))
     try:
-        program = snapshot.provide(run[:1]).build / "tests" / run[0]
+        program = pinned.provide(run[:1]).build / "tests" / run[0]
     except BuildFailed:
         return
-    if call.snapshot.changed_files():
+    if call.pinned.changed_files():
         return
     build = workspace.root / "build/asan"
     with open(build / "report.txt", "wb") as report, open(build / "details.txt", "wb") as details:

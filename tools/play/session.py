@@ -19,7 +19,7 @@ from tools.launcher import scenarios
 from tools.launcher.build import BuildFailed
 from tools.launcher.call import Call
 from tools.launcher.own_code import digest_of_code
-from tools.launcher.snapshot import Snapshot
+from tools.launcher.pinned_build import Snapshot
 from tools.play.document import live_page, waiting_page
 from tools.play.replay import Engine, Replay, TestRun
 

@@ -24,7 +24,7 @@ std::string ReachedFile(const Site& site, const std::string& program) {
   return CountedObjects(site, program) + "/reached.jsonl";
 }
 
-// The student may edit during the runs, so the launcher keeps copies (tools/launcher/snapshot.py).
+// The student may edit during the runs, so the launcher keeps copies (tools/launcher/pinned_build.py).
 CountedSources SourcesOf(const Site& site, const Catalog& catalog, const std::string& program) {
   const std::string copies = site.build + "/sources";
   return {.objects = CountedObjects(site, program),

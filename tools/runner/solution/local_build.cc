@@ -162,7 +162,7 @@ class LocalLabBuild {
                               .folder = local_.build,
                               .nm = request_.nm,
                               .nm_options = request_.nm_options,
-                              .snapshot = &tree_};
+                              .stamp = &tree_};
     settings.link = {request_.compiler};
     std::ranges::copy(LinkerOptions(settings.framework), std::back_inserter(settings.link));
     std::ranges::copy(request_.link_options, std::back_inserter(settings.link));
@@ -243,14 +243,14 @@ class LocalLabBuild {
   const LocalLab local_;
   const BuildLock lock_;
   const BuildRequest request_;
-  Snapshot tree_;
+  SourceStamp tree_;
   PlanInput input_;
   std::unique_ptr<LocalCompiler> compiler_;
   Plan plan_;
 };
 
 // Starts over if a file changes during the build. The objects that were finished before stay in the cache.
-absl::StatusOr<bool> WithIntactSnapshot(absl::FunctionRef<absl::StatusOr<bool>()> build) {
+absl::StatusOr<bool> WithUnchangedSources(absl::FunctionRef<absl::StatusOr<bool>()> build) {
   constexpr int kMostAttempts = 20;
   for (int attempt = 1;; ++attempt) {
     absl::StatusOr<bool> result = build();
@@ -261,11 +261,11 @@ absl::StatusOr<bool> WithIntactSnapshot(absl::FunctionRef<absl::StatusOr<bool>()
 }  // namespace
 
 absl::StatusOr<bool> BuildLocally(const LocalLab& local) {
-  return WithIntactSnapshot([&] { return LocalLabBuild(local).BuildServers(); });
+  return WithUnchangedSources([&] { return LocalLabBuild(local).BuildServers(); });
 }
 
 absl::StatusOr<bool> BuildCoveredLocally(const LocalLab& local) {
-  return WithIntactSnapshot([&] { return LocalLabBuild(local).BuildCovered(); });
+  return WithUnchangedSources([&] { return LocalLabBuild(local).BuildCovered(); });
 }
 
 std::map<std::string, std::string> ReadySources(const LocalLab& local) {

@@ -234,7 +234,7 @@ absl::Status LocalCompiler::Finish(const Part& part, ToolRun run) {
   for (const auto& [lab, compilation] : settings_.labs) labs.push_back(lab);
   // The record comes first, so that the check also covers what it says about the disk.
   ObjectRecord record = stamps_.RecordOf(inputs, labs);
-  if (settings_.snapshot != nullptr && !settings_.snapshot->IsIntact(inputs)) return FilesChanged();
+  if (settings_.stamp != nullptr && !settings_.stamp->IsIntact(inputs)) return FilesChanged();
   // An error in a header would come again with each source.
   if (compiled.ok() ? settings_.shows_warnings
                     : IsPlain(part) && !std::exchange(has_shown_error_, true))

@@ -19,7 +19,7 @@
 
 #include "runner/solution/object_cache.h"
 #include "runner/solution/plan.h"
-#include "runner/solution/snapshot.h"
+#include "runner/solution/source_stamp.h"
 #include "runner/solution/tool_runs.h"
 
 namespace grading {
@@ -45,7 +45,7 @@ struct LocalSettings {
   std::string nm = "nm";
   std::vector<std::string> nm_options = {};  // they speed up a plain list of symbols
   // For files that somebody may edit. After an edit, the compiler returns Aborted and discards its result.
-  const Snapshot* snapshot = nullptr;
+  const SourceStamp* stamp = nullptr;
   // Is called before each run of the compiler.
   std::function<void(int done, int all, const std::string& sources)> on_step = {};
   // Gets the compiler's warnings and its first errors, as soon as they are known.

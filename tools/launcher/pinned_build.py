@@ -24,8 +24,8 @@ from tools.launcher.workspace import Provided, Workspace
 _MOST_BUILDS = 5
 
 
-class Snapshot(contextlib.ExitStack):
-    """The mirror exists until the snapshot is closed."""
+class PinnedBuild(contextlib.ExitStack):
+    """The mirror exists until this object is closed."""
 
     def __init__(self, workspace: Workspace, line: CommandLine, labs: Sequence[str]) -> None:
         super().__init__()
@@ -57,7 +57,7 @@ class Snapshot(contextlib.ExitStack):
 
     def changed_files(self) -> list[str]:
         """Returns the files that were edited, added or removed since the build."""
-        if not self.digests:  # no snapshot was taken
+        if not self.digests:  # nothing was pinned
             return []
         then, now = ({(path, version.text) for path, version in files.items()} for files in (self._files, self._read()))
         return sorted({self._name_of(path) for path, _ in then ^ now})

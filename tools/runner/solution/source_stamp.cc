@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "runner/solution/snapshot.h"
+#include "runner/solution/source_stamp.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -17,7 +17,7 @@ std::optional<absl::Time> CtimeOf(const std::string& place) {
 
 }  // namespace
 
-std::optional<std::string> Snapshot::Read(const std::string& path) {
+std::optional<std::string> SourceStamp::Read(const std::string& path) {
   // The top folder is left out, because other commands write their reports there.
   for (std::filesystem::path part = path; part.has_relative_path(); part = part.parent_path()) {
     const std::string place = PlaceOf(part);
@@ -26,7 +26,7 @@ std::optional<std::string> Snapshot::Read(const std::string& path) {
   return DiskTree::Read(path);
 }
 
-bool Snapshot::IsIntact(const std::vector<std::string>& inputs) const {
+bool SourceStamp::IsIntact(const std::vector<std::string>& inputs) const {
   for (const auto& [place, ctime] : ctimes_) {
     if (CtimeOf(place) != ctime) return false;
   }

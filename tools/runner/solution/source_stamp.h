@@ -3,8 +3,8 @@
 // The compiler reads the student's real files, so that diagnostics and debuggers point to them. Its result
 // therefore counts only if nobody has written to these files since the build read them.
 
-#ifndef RAFTLAB_RUNNER_SOLUTION_SNAPSHOT_H_
-#define RAFTLAB_RUNNER_SOLUTION_SNAPSHOT_H_
+#ifndef RAFTLAB_RUNNER_SOLUTION_SOURCE_STAMP_H_
+#define RAFTLAB_RUNNER_SOLUTION_SOURCE_STAMP_H_
 
 #include "absl/status/status.h"
 #include "absl/time/clock.h"
@@ -14,7 +14,7 @@ namespace grading {
 
 // Remembers the ctime of each file that is looked up, and of its folders. Unlike the text or the mtime, the
 // ctime also reveals a change that was undone.
-class Snapshot : public DiskTree {
+class SourceStamp : public DiskTree {
  public:
   using DiskTree::DiskTree;
 
@@ -34,4 +34,4 @@ inline absl::Status FilesChanged() {
 
 }  // namespace grading
 
-#endif  // RAFTLAB_RUNNER_SOLUTION_SNAPSHOT_H_
+#endif  // RAFTLAB_RUNNER_SOLUTION_SOURCE_STAMP_H_

@@ -14,7 +14,7 @@ from handout.labs import ROOT
 from tools.launcher.call import Call
 from tools.launcher.command_line import parse
 from tools.launcher.own_code import digest_of_code
-from tools.launcher.snapshot import Snapshot
+from tools.launcher.pinned_build import PinnedBuild
 from tools.launcher.table import read_table
 from tools.launcher.watch import Saved, Watch
 from tools.launcher.workspace import open_tree
@@ -40,7 +40,7 @@ cd "$RAFTLAB_BUILD" && eval "cat ${SHOWN:-tests/raft_tests raft/libraft_server.s
 CHANGED = "your files have changed since the build (raft/raft.cc)"
 
 
-class SnapshotTest(unittest.TestCase):
+class PinnedBuildTest(unittest.TestCase):
     def setUp(self) -> None:
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         for pattern in ("lab", "CMake*.*", "tools/*.py", "tools/launcher/*.*", "handout/*.py", "handout/course/*.py",
@@ -111,8 +111,8 @@ class SnapshotTest(unittest.TestCase):
 
     def test_play_runs_the_current_code_after_another_command_has_built_other_code(self) -> None:
         line = parse(read_table(ROOT).commands["play"], [])
-        snapshot = self.enterContext(Snapshot(self.workspace, line, []))
-        session = Session(Call(self.workspace, line, [], [], snapshot), Opening(self.workspace.labs[0], "2A", 1))
+        pinned = self.enterContext(PinnedBuild(self.workspace, line, []))
+        session = Session(Call(self.workspace, line, [], [], pinned), Opening(self.workspace.labs[0], "2A", 1))
         with mock.patch("os.link", side_effect=OSError):  # a disk without hard links
             session.build()
         self.write({"raft/raft.cc": "other\n"})
