@@ -10,7 +10,7 @@ from handout.commit import Commit
 from handout.cut import skeleton_of, solution_of
 from handout.files import write_files
 from handout.labs import ROOT, lab_of, load_labs, stages_of
-from handout.problem import FAILED, Problem, exit_on_problem
+from handout.usage_error import FAILED, UsageError, exit_on_problem
 from handout.tree import Edition, tree_of
 
 
@@ -35,10 +35,10 @@ def check(stages: list[str]) -> None:
         try:
             if not lab.is_one_source():
                 problems += [*interface_differences(lab, stage), *traces_of_later_stages(lab, stage)]
-        except Problem as problem:
+        except UsageError as problem:
             problems += problem.args
     if problems:
-        raise Problem(*dict.fromkeys(problems))
+        raise UsageError(*dict.fromkeys(problems))
 
 
 def make_parser() -> argparse.ArgumentParser:

@@ -17,7 +17,7 @@ from handout.course.load import load_course
 from handout.files import read_text, write_whole
 from handout.labs import lab_of
 from handout.output_folder import OutputFolder
-from handout.problem import Problem, say
+from handout.usage_error import UsageError, say
 from handout.release import size_and_sum
 
 _WITH_SOLUTIONS = re.compile(r"(tests/[^/]*/(known_bugs|variants)|releases)(/|$)")
@@ -32,7 +32,7 @@ def _micromamba() -> Path | None:
 
     if named := os.environ.get("LAB_MICROMAMBA"):
         if not fits(Path(named)):
-            raise Problem(f"LAB_MICROMAMBA names {named}, which is not a standalone program for Linux on x86-64.")
+            raise UsageError(f"LAB_MICROMAMBA names {named}, which is not a standalone program for Linux on x86-64.")
         return Path(named)
     found = (Path(name) for name in (shutil.which("micromamba"), os.environ.get("MAMBA_EXE")) if name)
     return next((path for path in found if fits(path)), None)
@@ -55,7 +55,7 @@ def make_autograder(root: Path, stages: str, seeds: str, minutes: str, visibilit
         tree |= {path: text for lab in commit.labs if lab.folder in below for path, text in lab.reference().items()}
     tree["CMakeLists.txt"], count = re.subn(r"(option\(LAB_SOLUTION .*) (ON|OFF)\)", r"\1 OFF)", tree["CMakeLists.txt"])
     if count != 1:
-        raise Problem("CMakeLists.txt has no option LAB_SOLUTION to switch off.")
+        raise UsageError("CMakeLists.txt has no option LAB_SOLUTION to switch off.")
     scripts = {name: tree[f"grading/gradescope/{name}"] for name in ("setup.sh", "run_autograder")}
     settings = (f"# Raftlab, commit {commit.name}. For setup.sh and run_autograder.\n"
                 f"stages={stages}\n"

@@ -16,7 +16,7 @@ from pathlib import Path
 from handout.course.model import Course
 from handout.files import Files, bytes_of, read_text, text_of
 from handout.labs import Lab, lab_of, labs_until, load_labs, stages_until
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 LONG_AGO = 946684800  # the year 2000
 
@@ -28,12 +28,12 @@ class Commit:
             self._git("ls-files", "--error-unmatch", "lab")
             self.name, time = self._git("log", "-1", "--no-show-signature", "--abbrev=12", "--format=%h %ct").split()
         except subprocess.CalledProcessError as error:
-            raise Problem(f"{root} is not committed to a git repository that you own; "
+            raise UsageError(f"{root} is not committed to a git repository that you own; "
                           f"{product} is made from a commit.") from error
         changed = self._git("diff", "--name-only", "--relative", "-z", "HEAD", "--").split("\0")[:-1]
         if changed:
             more = f" and {len(changed) - 1} more" if changed[1:] else ""
-            raise Problem(f"{product} is made from a commit, and tracked files differ from it ({changed[0]}{more}): "
+            raise UsageError(f"{product} is made from a commit, and tracked files differ from it ({changed[0]}{more}): "
                           "commit them, or put them aside with git stash.")
         rows = [row.split("\t", 1) for row in self._git("ls-files", "--stage", "-z").split("\0")[:-1]]
         self.time = int(time)
@@ -62,7 +62,7 @@ class Commit:
     def read(self, paths: Collection[str]) -> Files:
         for path in paths:
             if not self.is_plain(path):
-                raise Problem(f"{path} is not a plain file; handouts can only contain plain files.")
+                raise UsageError(f"{path} is not a plain file; handouts can only contain plain files.")
         return {path: self._own[path] if path in self._own else read_text(self.root / path) for path in paths}
 
     def write(self, folder: Path, files: Files) -> None:

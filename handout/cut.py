@@ -10,7 +10,7 @@ from handout import cxx
 from handout.files import SOURCE_SUFFIXES, Files
 from handout.labs import Lab
 from handout.marks import with_marked, without_marked
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from handout.stages import has_tags, is_mark, stages_by_line
 
 _COLUMNS = 100
@@ -49,7 +49,7 @@ def solution_of(lab: Lab, stage: str) -> Files:
         for name in [found.name for found in cxx.declarations_of(text) if found.is_function]:
             if name in complete and name not in defined:
                 if name not in stubs:
-                    raise Problem(f"{header} declares {name} in {stage}, but its definition belongs to a later stage. "
+                    raise UsageError(f"{header} declares {name} in {stage}, but its definition belongs to a later stage. "
                                   "Tag the declaration, or give the skeleton a stub.")
                 homes = [complete[name][0], stubs[name][0], str(PurePosixPath(header).with_suffix(".cc"))]
                 home = next((path for path in homes if path in files), homes[-1])

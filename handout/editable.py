@@ -10,7 +10,7 @@ from collections.abc import Collection, Mapping
 from pathlib import Path
 
 from handout.files import Files, read_text, sha256_of, write_files
-from handout.problem import say
+from handout.usage_error import say
 
 _NEW_VERSIONS = "handout/new"  # a folder with our versions of the files that the student has edited
 

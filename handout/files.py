@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from handout.private import private_mode
-from handout.problem import say
+from handout.usage_error import say
 
 HEADER_SUFFIXES = (".h", ".hh", ".hpp", ".hxx", ".h++", ".inc", ".inl", ".ipp", ".tcc", ".tpp")
 SOURCE_SUFFIXES = (".cc", ".cpp", ".cxx", ".c++")

@@ -12,7 +12,7 @@ from handout.files import Files as Files
 from handout.files import plain_text
 from handout.manifest import Manifest
 from handout.marks import has_sides, one_side
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 ROOT = Path(__file__).resolve().parents[1]
 
@@ -40,7 +40,7 @@ class Lab(Manifest):
             return self.solution_in(self._skeleton_folder())
         files = {path: text for path, text in self.solution_in(self.root / self.folder).items() if path in self.edited}
         if not any(map(has_sides, files.values())):
-            raise Problem(f"{self.folder}/ has no skeleton: write it into handout/skeletons/{self.folder}/.")
+            raise UsageError(f"{self.folder}/ has no skeleton: write it into handout/skeletons/{self.folder}/.")
         return {path: one_side(path, text, lambda _: False) for path, text in files.items()}
 
     def has_guide(self) -> bool:
@@ -85,7 +85,7 @@ def lab_of(stage: str, labs: list[Lab]) -> Lab:
     for lab in labs:
         if stage in lab.stages:
             return lab
-    raise Problem(f"no stage is called {stage}; there are {' '.join(stages_of(labs))}.")
+    raise UsageError(f"no stage is called {stage}; there are {' '.join(stages_of(labs))}.")
 
 
 def stages_of(labs: list[Lab]) -> list[str]:

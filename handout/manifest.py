@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from handout.files import CXX_SUFFIXES, plain_text
 from handout.own_files import code_in, with_included
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 if TYPE_CHECKING:  # `./lab --help` works with Python 3.9, which lacks it
     from typing import Self
@@ -49,9 +49,9 @@ class Manifest(NamedTuple):
                 needs={stage: about["needs"] for stage, about in stages.items() if "needs" in about},
                 titles={stage: str(about.get("title", stage)) for stage, about in ({"": fields} | stages).items()})
         except KeyError as error:
-            raise Problem(f"{folder}/lab.json lacks the field {error}.") from error
+            raise UsageError(f"{folder}/lab.json lacks the field {error}.") from error
         except (ValueError, TypeError, RecursionError) as error:
-            raise Problem(f"{folder}/lab.json is not a valid lab manifest: {error}.") from error
+            raise UsageError(f"{folder}/lab.json is not a valid lab manifest: {error}.") from error
 
     @classmethod
     def read_all(cls, root: Path, tracked: Collection[str] | None = None) -> list[Self]:

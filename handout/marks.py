@@ -4,7 +4,7 @@
 import re
 from collections.abc import Callable
 
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 
 def without_marked(mark: str, path: str, text: str) -> str:
@@ -29,7 +29,7 @@ def one_side(path: str, text: str, is_solved: Callable[[str], bool]) -> str:
         condition = re.fullmatch(r"\s*#\s*if(def|ndef| *!|)[ (]*LAB_SOLUTION(?: *== *1)?\)?\s*(/[/*].*)?", lines[begin])
         middle, end = _else_and_endif(lines, begin)
         if not condition or not end:
-            raise Problem(f"{path}:{begin + 1}: write a plain #if LAB_SOLUTION, with #else and #endif.")
+            raise UsageError(f"{path}:{begin + 1}: write a plain #if LAB_SOLUTION, with #else and #endif.")
         sides = [lines[begin + 1:middle or end], lines[(middle or end) + 1:end]]
         solution, skeleton = sides if condition[1] in ("", "def") else sides[::-1]
         lines[begin:end + 1] = solution if is_solved("\n".join(skeleton)) else skeleton
@@ -58,14 +58,14 @@ def _apply(mark: str, path: str, text: str, keep: bool) -> str:
     for number, line in enumerate(text.split("\n"), 1):
         if f"{mark} begin" in line:
             if begun:
-                raise Problem(f"{path} has a second {mark} begin in line {number}.")
+                raise UsageError(f"{path} has a second {mark} begin in line {number}.")
             begun = number
         elif f"{mark} end" in line:
             if not begun:
-                raise Problem(f"{path} has a {mark} end without its begin in line {number}.")
+                raise UsageError(f"{path} has a {mark} end without its begin in line {number}.")
             begun = 0
         elif keep or not begun:
             kept.append(line)
     if begun:
-        raise Problem(f"{path} has no {mark} end for the begin in line {begun}.")
+        raise UsageError(f"{path} has no {mark} end for the begin in line {begun}.")
     return re.sub(r"\n{3,}", "\n\n", "\n".join(kept)).strip("\n") + "\n"

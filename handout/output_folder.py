@@ -13,7 +13,7 @@ from pathlib import Path
 
 from handout.files import bytes_of, read_text, write_whole
 from handout.private import make_private_folder
-from handout.problem import Misuse
+from handout.usage_error import Misuse
 
 Entries = set[tuple[str, str]]  # paths and sums; after an interruption, a path has its old sum and its new one
 

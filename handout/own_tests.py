@@ -20,7 +20,7 @@ from pathlib import Path
 
 from handout.files import MANIFEST, SOURCE_SUFFIXES, plain_text, read_text, sums_in
 from handout.manifest import Manifest
-from handout.problem import FAILED, exit_on_problem
+from handout.usage_error import FAILED, exit_on_problem
 from handout.own_files import files_below
 
 SCENARIO_SUFFIX = ".play"

@@ -12,7 +12,7 @@ import re
 from collections.abc import Collection, Mapping
 from fractions import Fraction
 
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 QUOTED = re.compile(r"(<!-- limit: ([^>]*?) -->)[^<]*<!-- end -->")
 _FORMULA = re.compile(r"(?:(?P<factor>\d+(?:/[1-9]\d*)?) x )?(?P<id>\S+)(?: \{(?P<at>\d)\})?(?P<if_lower> if lower)?")
@@ -57,7 +57,7 @@ def with_limits(page: str, usual: Limits, changed: Limits = {}, off: Collection[
 def _formula_of(words: str, limits: Limits) -> re.Match[str]:
     formula = _FORMULA.fullmatch(words)
     if not formula or int(formula["at"] or 0) >= len(limits.get(formula["id"], [])):
-        raise Problem(f"the marker `limit: {words}` names no limit of a rule; see docs/rules.md.")
+        raise UsageError(f"the marker `limit: {words}` names no limit of a rule; see docs/rules.md.")
     return formula
 
 

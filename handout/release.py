@@ -27,7 +27,7 @@ from handout.leaks import problems_in
 from handout.output_folder import OutputFolder
 from handout.pieces import digests_of
 from handout.private import make_private_folder
-from handout.problem import Problem, say
+from handout.usage_error import UsageError, say
 from handout.tree import Edition, skeletons_of, tree_of
 from handout.trial import Trial
 from handout.update import MODULES, RECEIPT, STAGING, Plan
@@ -54,7 +54,7 @@ def release(root: Path, order: Order, course: Course | None, exercises_of: Calla
     lab = lab_of(order.stage, commit.labs)
     previous = _read_previous(order.previous) if order.previous else {}
     if order.skeleton == "bare" and not lab.has_guide():
-        raise Problem(f"{order.stage} has no bare skeleton: the usual skeleton of {lab.folder}/ is already the "
+        raise UsageError(f"{order.stage} has no bare skeleton: the usual skeleton of {lab.folder}/ is already the "
                       "interface alone. Leave out --skeleton bare.")
     kind = order.skeleton or _skeleton_kind_of(previous)
     kind = course.skeleton if course else kind
@@ -67,8 +67,8 @@ def release(root: Path, order: Order, course: Course | None, exercises_of: Calla
     tree = tree_of(commit, edition, {f"handout/practice/{stage}.html": page for stage, page in exercises.items()})
     try:
         _check(commit, order, tree)
-    except Problem as problem:
-        raise Problem(*problem.args, "nothing was released: fix the problems above.") from problem
+    except UsageError as problem:
+        raise UsageError(*problem.args, "nothing was released: fix the problems above.") from problem
     if order.solution:
         tree = {f"solution-{order.stage}/{path}": text
                 for path, text in solution_with_readme(commit.labs, order.stage, course).items()}
@@ -137,7 +137,7 @@ def _read_previous(archive: Path) -> Files:
     except (tarfile.TarError, EOFError, zlib.error, OSError):
         files = {}
     if MANIFEST not in files:
-        raise Problem(f"--previous {archive} is not a handout (a .tar.gz file with {MANIFEST}).")
+        raise UsageError(f"--previous {archive} is not a handout (a .tar.gz file with {MANIFEST}).")
     return files
 
 
@@ -147,7 +147,7 @@ def _skeleton_kind_of(handout: Files) -> str:
     try:
         return "bare" if "bare" in json.loads(handout[RECEIPT])["kinds"].values() else "guided"
     except (ValueError, TypeError, KeyError, AttributeError) as error:
-        raise Problem(f"--previous has a damaged {RECEIPT}. Pass the archive as it was released.") from error
+        raise UsageError(f"--previous has a damaged {RECEIPT}. Pass the archive as it was released.") from error
 
 
 def _check(commit: Commit, order: Order, tree: Files) -> None:
@@ -160,7 +160,7 @@ def _check(commit: Commit, order: Order, tree: Files) -> None:
     if order.solution and not lab.is_one_source():
         problems += traces_of_later_stages(lab, order.stage)
     if problems:
-        raise Problem(*problems)
+        raise UsageError(*problems)
     if order.no_verify:
         say("NOT VERIFIED: this tree was neither built nor tested, so use it only as a preview. "
             "It has no exercises for ./lab practice.")

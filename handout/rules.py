@@ -15,7 +15,7 @@ from pathlib import Path
 
 from handout.course.tests import string_of, without_comments
 from handout.labs import ROOT, Lab, load_labs
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from handout.quoted_limits import shown, with_limits
 
 HEADING = "## Rules of the tests\n"
@@ -77,7 +77,7 @@ def load_tables(root: Path = ROOT) -> Tables:
     problems = [f"two rules have the id {id_}." for id_ in sorted(set(ids)) if ids.count(id_) > 1]
     problems += [f"stage {stage} shares {name}, which no table has." for stage, name in tables.shared if name not in tables.rules]
     if problems:
-        raise Problem(*problems)
+        raise UsageError(*problems)
     return tables
 
 
@@ -89,9 +89,9 @@ def rules_in(source: str, path: str, complain: Callable[[str], None]) -> list[Ru
         try:
             row = _ROW.match(source, begin.start())
             if row is None:
-                raise Problem(f"{path}: {begin[1]} is not a row of literals; see sim/rule.h.")
+                raise UsageError(f"{path}: {begin[1]} is not a row of literals; see sim/rule.h.")
             rules.append(_rule_of(row, namespaces[-1] if namespaces else "", f"{path}: {begin[1]}"))
-        except Problem as problem:
+        except UsageError as problem:
             complain(" ".join(problem.args))
     return rules
 
@@ -101,14 +101,14 @@ def shared_in(source: str) -> list[tuple[str, str]]:
 
 
 def _refuse(sentence: str) -> None:
-    raise Problem(sentence)
+    raise UsageError(sentence)
 
 
 def _rule_of(row: re.Match[str], namespace: str, place: str) -> Rule:
     id_, stage, source, sentence = (string_of(row[key]) for key in ("id", "stage", "source", "sentence"))
     limits = [_shown(limit.strip(), place) for limit in (row["limits"] or "").split(",") if limit.strip()]
     if set(re.findall(r"\{.?\}?|\}", sentence)) != {f"{{{i}}}" for i in range(len(limits))}:
-        raise Problem(f"{place}: the sentence must name each limit as {{0}}, {{1}} or {{2}}, and has no other braces.")
+        raise UsageError(f"{place}: the sentence must name each limit as {{0}}, {{1}} or {{2}}, and has no other braces.")
     return Rule(f"{namespace}::{row['name']}", id_, row["verdict"].lower(), stage, source, sentence, limits,
                 (row["subject"] or "").endswith("kAboutSaves"), _KINDS[row["type"]])
 
@@ -119,7 +119,7 @@ def _shown(limit: str, place: str) -> str:
         return shown(digits)
     time = re.fullmatch(r"absl::(\w+)\((\d+)\)", digits)
     if time is None or time[1] not in _UNITS:
-        raise Problem(f"{place}: the limit {limit} is neither an integer nor a duration such as absl::Seconds(5).")
+        raise UsageError(f"{place}: the limit {limit} is neither an integer nor a duration such as absl::Seconds(5).")
     return shown(f"{time[2]} {_UNITS[time[1]]}")
 
 
@@ -178,7 +178,7 @@ def stale_pages(root: Path = ROOT) -> dict[Path, str]:
         for stage in lab.stages:
             path = root / "handout" / "pages" / f"{stage}.md"
             if not path.exists():
-                raise Problem(f"there is no handout/pages/{stage}.md for the rules of stage {stage}.")
+                raise UsageError(f"there is no handout/pages/{stage}.md for the rules of stage {stage}.")
             page = path.read_text(encoding="utf-8", errors="surrogateescape")
             if (right := with_section(with_limits(page, limits), section(tables, lab, stage))) != page:
                 stale[path] = right
@@ -191,7 +191,7 @@ def main() -> int:
     check = parser.parse_args().check
     try:
         stale = stale_pages()
-    except Problem as problem:
+    except UsageError as problem:
         print(problem, file=sys.stderr)
         return 2
     for path, text in stale.items():

@@ -7,7 +7,7 @@ import sys
 
 from handout.cut import skeleton_of, solution_of
 from handout.labs import Lab, lab_of, load_labs
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 
 def code_of(lab: Lab, stage: str) -> dict[str, object]:
@@ -22,7 +22,7 @@ def main() -> None:
     code = {}
     for stage in sys.argv[1:]:
         # If a tree cannot make the solution, it cannot publish it. An autograder's tree has none.
-        with contextlib.suppress(Problem, FileNotFoundError):
+        with contextlib.suppress(UsageError, FileNotFoundError):
             code[stage] = code_of(lab_of(stage, load_labs()), stage)
     sys.stdout.buffer.write(json.dumps(code, ensure_ascii=False).encode(errors="replace"))
 

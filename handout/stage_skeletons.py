@@ -12,7 +12,7 @@ from pathlib import Path
 from handout.cut import skeleton_of
 from handout.files import Files
 from handout.labs import Lab, lab_of, load_labs
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 
 def given_until(stage: str, labs: list[Lab], bare: bool) -> Files:
@@ -32,7 +32,7 @@ def main() -> None:
     labs, skeletons = load_labs(Path(tree)), {}
     for stage in stages:
         # Stored grades may have a stage that this tree lacks.
-        with contextlib.suppress(Problem, FileNotFoundError):
+        with contextlib.suppress(UsageError, FileNotFoundError):
             skeletons[stage] = given_until(stage, labs, kind == "bare")
     sys.stdout.buffer.write(json.dumps(skeletons, ensure_ascii=False).encode(errors="replace"))
 

@@ -6,7 +6,7 @@ from bisect import bisect_left
 from functools import lru_cache
 
 from handout import cxx
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 _TAG = re.compile(r"// (?:-{3,} )?\[(\w+)\](?: |$)")
 _HEADING = re.compile(r"\s*// (-{3,}) ")
@@ -55,8 +55,8 @@ class _Source:
         self.comments = {bisect_left(breaks, comment.begin): comment.text.rstrip() for comment in cxx.comments_of(text)}
         self.declaration_sizes = {found.begin: len(found.tokens) for found in cxx.declarations_of(text)}
 
-    def problem(self, line: int, what: str) -> Problem:
-        return Problem(f"{self.path}:{line + 1}: {what}.")
+    def problem(self, line: int, what: str) -> UsageError:
+        return UsageError(f"{self.path}:{line + 1}: {what}.")
 
     def tags(self, stages: tuple[str, ...]) -> dict[int, str]:
         names = "|".join(map(re.escape, stages))

@@ -21,7 +21,7 @@ from handout.manual.contents import STUDENT_PAGES, TITLES
 from handout.manual.links import links_in, without_dead_links
 from handout.marks import has_sides, with_marked, without_marked
 from handout.pieces import digests_of
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from handout.update import RECEIPT, Receipt
 
 _FRAMEWORK = re.findall(r"^each (\S+)", read_text(ROOT / "cmake/framework_folders.txt"), re.MULTILINE)
@@ -158,7 +158,7 @@ def _for_students(path: str, text: str, edition: Edition, stages: list[str]) -> 
     text = without_marked("LAB_STAFF", path, text)
     text = (with_marked if edition.kind == "guided" else without_marked)("LAB_GUIDE", path, text)
     if has_sides(text):
-        raise Problem(f"{path} holds a part of the solution, and no lab.json lets students edit it.")
+        raise UsageError(f"{path} holds a part of the solution, and no lab.json lets students edit it.")
     if path.endswith(".md"):
         text = without_comments(text)
     if re.fullmatch(r"tests/.*/(costs|seeds)\.csv", path):
@@ -174,7 +174,7 @@ def _name_stage_in_examples(files: Files, stage: str, dropped: list[str]) -> Non
                if re.fullmatch(rf"tests/.*_{stage.lower()}{rest}_test\.cc", path)]
     tests = [test for path in sources for test in tests_in(files[path]) if test not in dropped]
     if not tests:
-        raise Problem(f"there is no tests/LAB/..._{stage.lower()}_test.cc with a test.")
+        raise UsageError(f"there is no tests/LAB/..._{stage.lower()}_test.cc with a test.")
     for path in files.keys() & {"README.md", ".vscode/tasks.json", ".vscode/launch.json"}:
         files[path] = re.sub(r"\b2A\b", stage, files[path].replace("Raft2A.InitialElection", tests[0]))
 

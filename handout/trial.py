@@ -14,7 +14,7 @@ from handout.cut import skeleton_of, solution_of
 from handout.files import Files, write_files
 from handout.labs import Lab
 from handout.leaks import secret_strings
-from handout.problem import Problem, run_with_progress, say
+from handout.usage_error import UsageError, run_with_progress, say
 
 _MISSING_WORK = ("safety", "liveness", "budget", "contract")
 
@@ -103,7 +103,7 @@ class Trial:
         found = subprocess.run(["grep", "-aoHFf", "-", *built], input="\n".join(secrets), stdout=subprocess.PIPE,
                                text=True, env=os.environ | {"LC_ALL": "C"}, check=False)
         if found.returncode > 1:  # 1 means that nothing was found
-            raise Problem("cannot search the build of the students' tree for secrets; see grep's message above.")
+            raise UsageError("cannot search the build of the students' tree for secrets; see grep's message above.")
         _refuse("the build of the students' tree holds strings of the solution or of hidden tests:",
                 found.stdout.splitlines())
 
@@ -114,4 +114,4 @@ def _line_of(run: Run) -> str:
 
 def _refuse(sentence: str, lines: list[str]) -> None:
     if lines:
-        raise Problem("\n".join([sentence, *lines[-40:]]))
+        raise UsageError("\n".join([sentence, *lines[-40:]]))

@@ -27,7 +27,7 @@ from handout.merge import Merge
 from handout.own_files import code_in, with_included
 from handout.own_tests import has_test
 from handout.pieces import digests_of, pieces_of
-from handout.problem import FAILED, Problem, Progress, exit_on_problem, say
+from handout.usage_error import FAILED, UsageError, Progress, exit_on_problem, say
 from handout.records import RELATIVE_PATH, SKELETON_KIND, STAGE, TEXT, are_digests, has_shape, read_json
 
 STAGING = ".update"
@@ -59,7 +59,7 @@ class Receipt:
     def read(root: Path) -> "Receipt":
         stored = read_json(root / RECEIPT, _RECEIPT_SHAPE)
         if stored is None or stored.keys() != _fields_of(Receipt) or not are_digests(stored["digests"]):
-            raise Problem(f"{root / RECEIPT} is damaged; restore it with git, or delete it.")
+            raise UsageError(f"{root / RECEIPT} is damaged; restore it with git, or delete it.")
         return Receipt(**stored)
 
 
@@ -83,7 +83,7 @@ class Plan:
         stored |= read_json(path, {}) or {}
         is_whole = stored.keys() == _fields_of(Plan) and has_shape(stored, _PLAN_SHAPE)
         if not is_whole or not stored["stages"] or not are_digests(stored["digests"]):
-            raise Problem(f"{path} is damaged; delete the folder {STAGING}, and unpack the update again.")
+            raise UsageError(f"{path} is damaged; delete the folder {STAGING}, and unpack the update again.")
         return Plan(**stored)
 
 
@@ -107,7 +107,7 @@ def _complete(root: Path, plan: Plan) -> None:
         return
     manifest = read_text(root / MANIFEST)
     if not _WHOLE_MANIFEST.fullmatch(manifest):  # the files that it lacks would be removed
-        raise Problem(f"{root / MANIFEST} is damaged; unpack the update again.")
+        raise UsageError(f"{root / MANIFEST} is damaged; unpack the update again.")
     say(f"completing the update to {stage}")
     # The manifest is that of a later update if two were unpacked at once.
     sums = sums_in(manifest) | {path: sha256_of(text) for path, text in plan.editable.items()}
@@ -195,7 +195,7 @@ def _merge_lab(root: Path, framework: Path, lab: str, mine: Files, plan: Plan,
         return mine, []
     for path, text in mine.items():
         if path.endswith(CXX_SUFFIXES) and not cxx.is_balanced(text) and not compiles(mine):
-            raise Problem(f"the update to {plan.stages[-1]} waits until the brackets in {path} match.")
+            raise UsageError(f"the update to {plan.stages[-1]} waits until the brackets in {path} match.")
     first = Merge(mine, skeleton, received, may_replace)
     if first.files == mine or first.fits_surely():
         return first.files, first.notes

@@ -17,7 +17,7 @@ from grading.known_bugs.edits import Misfit
 from grading.known_bugs.generate import generate, sources_named
 from grading.known_bugs.solutions import Solution, solution_of, solutions_of, write_files
 from handout.labs import Lab, lab_in, load_labs
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 
 def changed_lines(solution: Solution) -> Iterator[str]:
@@ -93,5 +93,5 @@ def main() -> int:
 if __name__ == "__main__":
     try:
         sys.exit(main())
-    except (Misfit, Problem) as problem:
+    except (Misfit, UsageError) as problem:
         sys.exit(str(problem))

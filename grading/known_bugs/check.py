@@ -18,7 +18,7 @@ from grading.known_bugs.generate import Source, candidates_in, harmless_in
 from grading.known_bugs.outdated import why_outdated
 from grading.known_bugs.solutions import may_use_archives, mutants_of
 from handout.labs import ROOT, Lab, lab_in, load_labs
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 # Only the self-tests know their own formats, and this layer may not import them. So they have a program of their own,
 # which prints each Finding as a line of JSON. A tree without self-tests lacks it.
@@ -84,5 +84,5 @@ def _findings_of_selftests() -> list[Finding]:
     done = subprocess.run([sys.executable, "-B", ROOT / _CHECK_OF_SELFTESTS], stdout=subprocess.PIPE, text=True,
                           env=os.environ | {"PYTHONPATH": str(ROOT), "RAFTLAB_NO_ARCHIVES": "1"}, check=False)
     if done.returncode != 0:
-        raise Problem(f"{_CHECK_OF_SELFTESTS} has failed; see the message above.")
+        raise UsageError(f"{_CHECK_OF_SELFTESTS} has failed; see the message above.")
     return [Finding(**json.loads(line)) for line in done.stdout.splitlines()]

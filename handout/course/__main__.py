@@ -22,14 +22,14 @@ from handout.course.settings import FILE
 from handout.course.site import Site, make_site
 from handout.course.students_build import find_helpers, try_published
 from handout.files import bytes_of, write_whole
-from handout.problem import USAGE, Problem, exit_on_problem, say
+from handout.usage_error import USAGE, UsageError, exit_on_problem, say
 
 
 def show(arguments: argparse.Namespace) -> None:
     """The end of `./lab course`, after prepare()."""
     course = load_course(arguments.course)
     if arguments.build and (failure := _failure_in(course, arguments.build, course.stages)):
-        raise Problem(failure)
+        raise UsageError(failure)
     sys.stdout.buffer.write(bytes_of(_summary(course) + "\n" + _own_tests(course) + _assignments(course)))
     sys.stdout.buffer.write(bytes_of(_limits(course)))
     sys.stdout.flush()
@@ -51,7 +51,7 @@ def show(arguments: argparse.Namespace) -> None:
 def prepare(arguments: argparse.Namespace) -> None:
     try:
         site = _site_with_tests(arguments)
-    except (Problem, OSError) as problem:
+    except (UsageError, OSError) as problem:
         if not arguments.for_export:
             raise
         course = course_of(arguments.grades, arguments.course, with_tests=False)
@@ -86,14 +86,14 @@ def _site_with_tests(arguments: argparse.Namespace) -> Site:
 def _publish(course: Course, out: Path, build: Path | None) -> None:
     """`build` is that of the course's site, or None with --no-build."""
     if not course.released:
-        raise Problem("the course has released no stage, so there is nothing to publish.")
+        raise UsageError("the course has released no stage, so there is nothing to publish.")
     if out.resolve() in [course.key_file, *(course.folder / path for path in [FILE, RECORD, *course.files])]:
-        raise Problem(f"--publish {out} would replace a file of the course; name another one, such as course.json.")
+        raise UsageError(f"--publish {out} would replace a file of the course; name another one, such as course.json.")
     publication = publication_of(course)
     for sentence in publication.obstacles:
         say(f"WARNING: {sentence}")
     if publication.problems:
-        raise Problem(*publication.problems, "nothing was published: fix the problems above.")
+        raise UsageError(*publication.problems, "nothing was published: fix the problems above.")
     try_published(course, publication.files, may_build=bool(build))
     write_whole(out, bytes_of(publication.text))
     say(f"wrote {out}, with the stages {' '.join(course.released)}. Put it on a web server. "

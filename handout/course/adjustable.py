@@ -8,7 +8,7 @@ from pathlib import Path
 
 from handout.files import read_text
 from handout.labs import Lab, lab_of
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from handout.rules import Rule, load_tables
 
 Value = int | timedelta  # of one limit
@@ -68,7 +68,7 @@ def _entries_in(path: Path) -> dict[str, re.Match[str]]:
     if table is None:
         return {}
     if _ENTRY.sub("", table[2]).strip():
-        raise Problem(f"{path}: an entry of kAdjustable is malformed; see sim/world/adjustable.h.")
+        raise UsageError(f"{path}: an entry of kAdjustable is malformed; see sim/world/adjustable.h.")
     return {f"{table[1]}::{entry['name']}": entry for entry in _ENTRY.finditer(table[2])}
 
 

@@ -5,7 +5,7 @@ import re
 from pathlib import Path
 
 from handout.course.model import Course
-from handout.problem import Problem, run_with_progress
+from handout.usage_error import UsageError, run_with_progress
 
 _MOST_LINES = 30  # of a compiler's output
 
@@ -24,4 +24,4 @@ def run_build(course: Course, tree: Path, failure: str, command: list[str]) -> N
     output = re.sub(noise, "", output, flags=re.MULTILINE)
     output = re.sub(rf"{re.escape(str(tree))}/([\w./+-]*)",
                     lambda path: str((course.folder if path[1] in course.files else course.root) / path[1]), output)
-    raise Problem("\n".join([f"{failure}:", *output.splitlines()[:_MOST_LINES]]))
+    raise UsageError("\n".join([f"{failure}:", *output.splitlines()[:_MOST_LINES]]))

@@ -3,7 +3,7 @@
 
 from handout.course.model import Course
 from handout.course.record import RECORD, Points, differences, write_record
-from handout.problem import say
+from handout.usage_error import say
 
 
 def report_changes(course: Course) -> None:

@@ -14,7 +14,7 @@ from handout.course.tests import Test, declared_tests, our_sources
 from handout.files import Files
 from handout.labs import lab_of
 from handout.manual.parts import LOCK_ANNOTATIONS, Parts
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from handout.quoted_limits import with_limits
 from handout.rules import HEADING, section, with_section
 
@@ -39,8 +39,8 @@ class Contract:
         try:
             page = _PART.sub(lambda part: self._part(part, is_ours=path not in self._course.files), page)
             page = with_limits(page, self.rules.usual, self.rules.changed, self.rules.off)
-        except Problem as problem:
-            raise Problem(f"{self._course.folder / path}: {' '.join(problem.args)}") from problem
+        except UsageError as problem:
+            raise UsageError(f"{self._course.folder / path}: {' '.join(problem.args)}") from problem
         if path != f"{PAGES}{stage}.md" or stage not in self._stages:
             return page
         page = with_section(page, section(self.rules.tables, lab_of(stage, self._course.labs), stage))
@@ -56,7 +56,7 @@ class Contract:
             return part[0]
         try:
             return f"{part[1]}{self._parts.makers[kind](part['words'])}<!-- end -->"
-        except Problem:
+        except UsageError:
             if is_empty:
                 raise
             return part[0]  # such as a step of ours that the course's own table lacks

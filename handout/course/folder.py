@@ -16,7 +16,7 @@ from handout.course.tests import HIDDEN, Test, declared_tests
 from handout.course.top_files import TOP, obstacle_of
 from handout.files import Files
 from handout.labs import Lab, lab_in, stages_of
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 PAGES = "handout/pages/"
 _BACKUP = re.compile(r"(.*/)?[.#].*|.*(~|\.bak|\.orig|\.swp|/Thumbs\.db)")
@@ -28,17 +28,17 @@ def own_labs(folder: Path, root: Path, ours: list[Lab]) -> list[Lab]:
     for manifest in sorted(folder.glob("[!.]*/lab.json")):
         lab = lab_in(manifest.parent.name, folder)
         if extended := next((other for other in ours if other.name == lab.name), None):
-            raise Problem(f"{manifest}: {extended.folder}/ is lab {lab.name} already, and a course cannot add a stage "
+            raise UsageError(f"{manifest}: {extended.folder}/ is lab {lab.name} already, and a course cannot add a stage "
                           f'to it; give your lab another digit or letter, with "builds_on": ["{extended.folder}"].')
         if lab.folder in RESERVED_FOLDERS or (root / lab.folder).exists() or (root / "tests" / lab.folder).exists():
-            raise Problem(f"{manifest.parent}: Raftlab has a folder {lab.folder}/, too; give your lab another folder.")
+            raise UsageError(f"{manifest.parent}: Raftlab has a folder {lab.folder}/, too; give your lab another folder.")
         if not LAB_FOLDER.fullmatch(lab.folder):
-            raise Problem(f"{manifest.parent}: a lab's folder name may only contain lowercase letters and digits.")
+            raise UsageError(f"{manifest.parent}: a lab's folder name may only contain lowercase letters and digits.")
         if other := next((other for other in labs if other.name == lab.name), None):
-            raise Problem(f"{manifest}: {other.folder}/ is lab {lab.name} already; give your lab another digit or letter.")
+            raise UsageError(f"{manifest}: {other.folder}/ is lab {lab.name} already; give your lab another digit or letter.")
         for stage in lab.stages:
             if not re.fullmatch("[0-9A-Z]{2}", str(stage)) or stage[0] != lab.name:
-                raise Problem(f"{manifest}: a stage's name must be the lab's digit or letter plus one capital, "
+                raise UsageError(f"{manifest}: a stage's name must be the lab's digit or letter plus one capital, "
                               f"unlike {stage}.")
         labs.append(lab)
     for lab in labs:
@@ -80,7 +80,7 @@ def own_tests(folder: Path, files: Files, sources: Files, labs: list[Lab],
             for test in _tests_of(folder, path, files, sources, lab):
                 _check_test(folder, test, lab, reserved + tests)
                 tests.append(test)
-        except Problem as problem:
+        except UsageError as problem:
             if not path.endswith(SCENARIO):
                 raise
             ungraded += problem.args  # before 0.15.0, a course could save a scenario under any name
@@ -100,7 +100,7 @@ def _top_files(top: Path, labs: list[Lab]) -> Files:
         if not why and not (path.is_file() and path.resolve().is_relative_to(top.resolve())):
             why = f"it is neither a file nor a link to a file in {TOP}"
         if why:
-            raise Problem(f"{path} cannot go into a student's folder, because {why}.")
+            raise UsageError(f"{path} cannot go into a student's folder, because {why}.")
     return {TOP + name: content_of(TOP + name, path.read_bytes()) for name, path in paths.items()}
 
 
@@ -110,7 +110,7 @@ def _tests_of(folder: Path, path: str, files: Files, sources: Files, lab: Lab) -
     is_document = path.endswith(".md") or (is_binary(files[path]) and not path.endswith(".cc"))
     declared = [] if is_document else declared_tests(path, sources | files)
     if not declared and path.endswith(HIDDEN):
-        raise Problem(f"{folder / path} has no line that begins with LAB_TEST(SUITE, NAME, POINTS, TITLE).")
+        raise UsageError(f"{folder / path} has no line that begins with LAB_TEST(SUITE, NAME, POINTS, TITLE).")
     return declared
 
 
@@ -126,7 +126,7 @@ def _check_references(lab: Lab, labs: list[Lab]) -> None:
     for words, valid, kind in ((lab.builds_on, folders, "lab"), (needs, stages, "stage")):
         for word in words:
             if word not in valid:
-                raise Problem(f"{lab.root / lab.folder}/lab.json: there is no {kind} {word}; "
+                raise UsageError(f"{lab.root / lab.folder}/lab.json: there is no {kind} {word}; "
                               f"the nearest is {nearest(str(word), valid)}.")
 
 
@@ -134,10 +134,10 @@ def _check_place(path: Path, name: str, labs: list[Lab], own: list[str]) -> None
     places = [PAGES, *(f"tests/{lab.folder}/" for lab in labs), *(f"{lab}/" for lab in own),
               *(f"handout/skeletons/{lab}/" for lab in own)]
     if not name.startswith(tuple(places)):
-        raise Problem(f"{path} is not in a folder that Raftlab reads; "
+        raise UsageError(f"{path} is not in a folder that Raftlab reads; "
                       f"the nearest is {nearest(f'{PurePosixPath(name).parent}/', places)}.")
     if not re.fullmatch(r"[\w./+-]*", name, re.ASCII):
-        raise Problem(f"{path}: use only letters, digits, dots, - and _ in the name of this file.")
+        raise UsageError(f"{path}: use only letters, digits, dots, - and _ in the name of this file.")
 
 
 def _strays(folder: Path, files: Files, *patterns: str) -> list[Path]:
@@ -148,33 +148,33 @@ def _strays(folder: Path, files: Files, *patterns: str) -> list[Path]:
 def _check_strays(folder: Path, files: Files, labs: list[Lab]) -> None:
     """A test or a page in another place would have no effect."""
     for path in _strays(folder, files, "*_test.cc", f"*/*{HIDDEN}", f"*/*/*{HIDDEN}", "hidden*/*_test.cc"):
-        raise Problem(f"{path} is not in a folder that Raftlab reads; move it to tests/LAB/, such as tests/raft/.")
+        raise UsageError(f"{path} is not in a folder that Raftlab reads; move it to tests/LAB/, such as tests/raft/.")
     for name in ("pages", "skeletons"):
         if (folder / name).is_dir():
-            raise Problem(f"{folder / name} is not a folder that Raftlab reads; move it to handout/{name}/.")
+            raise UsageError(f"{folder / name} is not a folder that Raftlab reads; move it to handout/{name}/.")
     for lab in labs:
         if lab.root != folder and (folder / lab.folder).is_dir():
-            raise Problem(f"{folder / lab.folder}: a course cannot change Raftlab's {lab.folder}/; "
+            raise UsageError(f"{folder / lab.folder}: a course cannot change Raftlab's {lab.folder}/; "
                           f"tests for that lab belong in tests/{lab.folder}/.")
 
 
 def _check_test(folder: Path, test: Test, lab: Lab, others: list[Test]) -> None:
     path, name = folder / test.path, PurePosixPath(test.path).name
     if test.stage not in lab.stages:
-        raise Problem(f"{path}: the suite of {test.name} must end with a stage of {lab.folder}/; "
+        raise UsageError(f"{path}: the suite of {test.name} must end with a stage of {lab.folder}/; "
                       f"the nearest is {nearest(test.stage, lab.stages)}.")
     if test.path.count("/") != 2:
-        raise Problem(f"{path}: tests in a subfolder are not compiled; move the file to tests/{lab.folder}/.")
+        raise UsageError(f"{path}: tests in a subfolder are not compiled; move the file to tests/{lab.folder}/.")
     if first := next((other for other in others if other.name == test.name), None):
-        raise Problem(f"{path}: {first.path} has a test {test.name} already; rename yours.")
+        raise UsageError(f"{path}: {first.path} has a test {test.name} already; rename yours.")
     if test.hidden:
         return
     suffix = PurePosixPath(name).suffix if name.endswith(SCENARIO) else ".cc"
     hidden = HIDDEN.replace(".cc", suffix)
     # A misspelt name would publish a hidden test.
     if is_secret(test.path) or difflib.get_close_matches("hidden", re.split("[_.-]", name.lower()), cutoff=0.8):
-        raise Problem(f"{path}: the name of a file with hidden tests must end with {hidden}.")
+        raise UsageError(f"{path}: the name of a file with hidden tests must end with {hidden}.")
     if not re.fullmatch(rf".*_{test.stage.lower()}(_.*)?_test\{suffix}", name):
         example = f"{lab.folder}_{test.stage.lower()}"
-        raise Problem(f"{path}: name the file {example}_own_test{suffix} if students get {test.name}, "
+        raise UsageError(f"{path}: name the file {example}_own_test{suffix} if students get {test.name}, "
                       f"or {example}{hidden} if they do not.")

@@ -11,7 +11,7 @@ from handout.course.load import load_course
 from handout.course.model import Course
 from handout.course.settings import FILE
 from handout.files import bytes_of, plain_text, write_whole
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 LINK = "course-link.json"  # grading/course_site.cc looks for it
 _SCHEMA = "raftlab-course-link-1"
@@ -41,15 +41,15 @@ def course_of(grades: Path, named: Path | None, with_tests: bool = True) -> Cour
     if named:
         course = load_course(named, with_tests=with_tests)
         if course.name != link.name and course.folder not in places:
-            raise Problem(f'{belongs}, and not to "{course.name}"; use another folder for these grades, '
+            raise UsageError(f'{belongs}, and not to "{course.name}"; use another folder for these grades, '
                           f"or delete {grades / LINK} to change the course.")
         return course
     found = [place for place in places if is_there(place / FILE)]
     if not found:
-        raise Problem(f"{belongs}, which no longer exists; give its new location with --course.")
+        raise UsageError(f"{belongs}, which no longer exists; give its new location with --course.")
     course = load_course(found[0], with_tests=with_tests)
     if course.name != link.name:
-        raise Problem(f'{belongs}, but the course in {course.folder} is called "{course.name}"; '
+        raise UsageError(f'{belongs}, but the course in {course.folder} is called "{course.name}"; '
                       "name the right course with --course.")
     return course
 
@@ -61,7 +61,7 @@ def _read_link(grades: Path) -> Link | None:
     try:
         fields = json.loads(plain_text(path.read_bytes()))
         if fields["schema"] != _SCHEMA:
-            raise Problem(f"{path} has the format {fields['schema']}, and this version of Raftlab reads {_SCHEMA}.")
+            raise UsageError(f"{path} has the format {fields['schema']}, and this version of Raftlab reads {_SCHEMA}.")
         return Link(**{key: str(value) for key, value in fields.items()})
     except (ValueError, KeyError, TypeError) as error:
-        raise Problem(f"{path} is damaged: delete it, and name the course with --course.") from error
+        raise UsageError(f"{path} is damaged: delete it, and name the course with --course.") from error

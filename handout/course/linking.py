@@ -13,7 +13,7 @@ from handout.course.scenarios import SUFFIX as SCENARIO
 from handout.course.tests import PLAYER, helpers_in, included_labs
 from handout.files import locked, read_text, sha256_of, write_files
 from handout.machine import compiler_jobs
-from handout.problem import run_with_progress
+from handout.usage_error import run_with_progress
 
 _LIBRARY = ("test_harness", "report", "sim", "labgob_json", "labgob", "linearizability")  # the others of the library are empty
 

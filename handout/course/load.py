@@ -17,7 +17,7 @@ from handout.course.taken_names import alias_of, with_aliases
 from handout.course.tests import Test, declared_tests, our_sources, stage_of
 from handout.files import Files, is_folder_guide
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 _LONGEST_KEY_PATH = 255  # bytes; the limit of Linux for one name
 
@@ -26,12 +26,12 @@ def folder_of(path: Path) -> Path:
     """`path` is the course's folder or its course.toml."""
     folder = path.parent if path.name == FILE else path
     if not is_there(folder / FILE):
-        raise Problem(f"{path} is not a course: name a folder with a file {FILE}; `./lab course --new` writes one.")
+        raise UsageError(f"{path} is not a course: name a folder with a file {FILE}; `./lab course --new` writes one.")
     return folder.resolve()
 
 
 def load_course(path: Path, root: Path = ROOT, with_tests: bool = True) -> Course:
-    """Raises a Problem with one sentence about the first mistake.
+    """Raises a UsageError with one sentence about the first mistake.
 
     Without its tests and pages, a course is only good for counting stored grades.
     """
@@ -44,14 +44,14 @@ def load_course(path: Path, root: Path = ROOT, with_tests: bool = True) -> Cours
         _check_tests(settings, course.declared, course.record or {})
         _check_each_stage_has_points(course)
     except Mistake as mistake:
-        raise Problem(f"{folder / FILE}: {mistake.sentence}") from mistake
+        raise UsageError(f"{folder / FILE}: {mistake.sentence}") from mistake
     return course
 
 
 def check_stage(course: Course, stage: str) -> None:
     """For a stage on the command line."""
     if stage not in course.stages:
-        raise Problem(f"the course has no stage {stage}; the nearest is {nearest(stage, course.stages)}, "
+        raise UsageError(f"the course has no stage {stage}; the nearest is {nearest(stage, course.stages)}, "
                       f"and all are {' '.join(course.stages)}.")
 
 
@@ -101,7 +101,7 @@ def _join_tests(folder: Path, root: Path, labs: list[Lab], files: Files,
 
 def _without_namesakes(folder: Path, made: Files, files: Files) -> Files:
     for path in made.keys() & files.keys():
-        raise Problem(f"{folder / path}: Raftlab needs this name for the source of your scenario; rename the file.")
+        raise UsageError(f"{folder / path}: Raftlab needs this name for the source of your scenario; rename the file.")
     return made
 
 

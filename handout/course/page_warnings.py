@@ -12,14 +12,14 @@ from handout.course.folder import PAGES
 from handout.course.model import Course
 from handout.files import as_unicode, plain_text
 from handout.manual.links import addresses_in, links_in, without_code
-from handout.problem import say
+from handout.usage_error import say
 
 _ACTIVE_TAG = re.compile(r"<(script|style|iframe|object|embed|form|svg|math|link)[\s>]", re.IGNORECASE)
 _ON_A_DISK = re.compile(r"/(?!/)|[A-Za-z]:[\\/]|file:")
 
 
 def warn_of_pages(course: Course) -> None:
-    """Raises a Problem if a marker cannot be filled."""
+    """Raises a UsageError if a marker cannot be filled."""
     contract = Contract(course, course.stages)
     for sentence in contract.rules.unreadable:
         say(f"WARNING: no lab page lists this rule: {course.folder}/{sentence}")

@@ -26,7 +26,7 @@ from typing import Any, NamedTuple
 from handout.course.top_files import TOP_PATH, obstacle_of, top_files_in
 from handout.files import Files, plain_text, text_of
 from handout.labs import load_labs
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 PUBLISHED = "course.json"
 _SCHEMA = "raftlab-course-4"
@@ -73,7 +73,7 @@ _SHAPES = {TREE_SCHEMA: _SHAPE_OF_TREE, "raftlab-course-2": _SHAPE,
            **dict.fromkeys(["raftlab-course-3", _SCHEMA], _SHAPE | {"published": _NUMBER})}
 
 
-class LaterFormat(Problem):
+class LaterFormat(UsageError):
     """The file is not damaged, so it must not be replaced."""
 
 
@@ -104,12 +104,12 @@ def read_published(path: Path) -> Published:
         with path.open("rb") as file:
             return parse_published(file.read(MOST_BYTES + 1), str(path))
     except OSError as error:
-        raise Problem(f"cannot read {path}: {error.strerror}.") from error
+        raise UsageError(f"cannot read {path}: {error.strerror}.") from error
 
 
 def parse_published(data: bytes, origin: str) -> Published:
     if len(data) > MOST_BYTES:
-        raise Problem(f"{origin} has more than {MOST_BYTES >> 20} MiB, which is the limit of a {PUBLISHED}.")
+        raise UsageError(f"{origin} has more than {MOST_BYTES >> 20} MiB, which is the limit of a {PUBLISHED}.")
     text = plain_text(data)
     try:
         fields = json.loads(text, parse_constant=int)  # int() refuses NaN and Infinity
@@ -129,7 +129,7 @@ def parse_published(data: bytes, origin: str) -> Published:
         hint = f"An instructor writes it with `./lab course FOLDER --publish {PUBLISHED}`."
         if text.lstrip().startswith("<"):
             hint = f"It is a web page; use the direct URL of the file. {LOGIN_HINT}"
-        raise Problem(f"{origin} is not the {PUBLISHED} of a course. {hint}") from error
+        raise UsageError(f"{origin} is not the {PUBLISHED} of a course. {hint}") from error
     return Published(fields["name"], fields["skeleton"], stages, text, fields, files, fields.pop("published", 0))
 
 
@@ -142,7 +142,7 @@ def _are_limits(entry: Any) -> bool:
 
 def _files_in(origin: str, entries: list[dict[str, Any]]) -> Files:
     if len(entries) > MOST_FILES:
-        raise Problem(f"{origin} has {len(entries):,} files, and the limit is {MOST_FILES}.")
+        raise UsageError(f"{origin} has {len(entries):,} files, and the limit is {MOST_FILES}.")
     files = {entry["path"]: entry["text"] if "text" in entry else text_of(base64.b64decode(entry["base64"]))
              for entry in entries}
     if len(files) < len(entries):
@@ -151,7 +151,7 @@ def _files_in(origin: str, entries: list[dict[str, Any]]) -> Files:
     labs = [*(lab.folder for lab in load_labs()), *labs_among(files)] if at_top else []
     for name in at_top:
         if why := obstacle_of(name, at_top, labs):
-            raise Problem(f"{origin} has a file {name} that cannot go into your folder, because {why}.")
+            raise UsageError(f"{origin} has a file {name} that cannot go into your folder, because {why}.")
     for folder in labs_among(files):
         if f"{folder}/lab.json" not in files:
             raise _damaged(origin, "files.path")
@@ -179,7 +179,7 @@ def _check_shape(origin: str, field: str, value: Any, shape: Any) -> None:
     """
     if isinstance(shape, dict) and isinstance(value, dict):
         if unknown := value.keys() - {key.rstrip("?") for key in shape}:
-            raise Problem(f"{origin} has a field {min(unknown)[:40]!r}, which this version of Raftlab cannot read.")
+            raise UsageError(f"{origin} has a field {min(unknown)[:40]!r}, which this version of Raftlab cannot read.")
         for key, inner in shape.items():
             name = key.rstrip("?")
             if name in value or name == key:
@@ -199,5 +199,5 @@ def _check_shape(origin: str, field: str, value: Any, shape: Any) -> None:
         raise _damaged(origin, field)
 
 
-def _damaged(origin: str, field: str) -> Problem:
-    return Problem(f"{origin} is damaged: its field {field} has an invalid value.")
+def _damaged(origin: str, field: str) -> UsageError:
+    return UsageError(f"{origin} is damaged: its field {field} has an invalid value.")

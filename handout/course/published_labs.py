@@ -14,7 +14,7 @@ from handout.cut import given_of, lines_to_write, marked_skeleton_of, skeleton_o
 from handout.files import Files
 from handout.labs import Lab
 from handout.marks import has_sides
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from handout.tree import manifest_of
 
 SKELETONS = "handout/skeletons/"
@@ -45,7 +45,7 @@ def problems_of_labs(course: Course, files: Files) -> Iterator[str]:
                 yield f"{path} has a part of the solution under #if LAB_SOLUTION, and students would get it."
         try:
             check_manifest(f"{course.folder / lab.folder}/lab.json", files[f"{lab.folder}/lab.json"])
-        except Problem as problem:
+        except UsageError as problem:
             yield str(problem.args[0])
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 from handout.course.disk import is_there
 from handout.course.tests import stage_of
 from handout.files import bytes_of, plain_text, write_whole
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 RECORD = "known-tests.txt"
 _MARK = "# raftlab-known-tests-1"
@@ -23,12 +23,12 @@ def read_record(folder: Path) -> Points | None:
         return None
     mark, *lines = [line.strip() for line in plain_text(path.read_bytes()).strip().split("\n")]
     if mark != _MARK:
-        raise Problem(f"{path} does not begin with `{_MARK}`: use the version of Raftlab that wrote it, or delete it.")
+        raise UsageError(f"{path} does not begin with `{_MARK}`: use the version of Raftlab that wrote it, or delete it.")
     record = {}
     for line in (line for line in lines if line and not line.startswith("#")):
         row = re.fullmatch(r"(\w+\.\w+)\s+(\d+\.?\d*)", line)
         if not row:
-            raise Problem(f"{path} has the damaged line `{line}`: restore the file, or delete it.")
+            raise UsageError(f"{path} has the damaged line `{line}`: restore the file, or delete it.")
         record[row[1]] = float(row[2])
     return record
 

@@ -14,7 +14,7 @@ from handout.course.model import Course
 from handout.course.site import sources_of
 from handout.files import read_text, sha256_of, write_whole
 from handout.machine import LIMITS, RUN_BYTES, jobs_that_fit
-from handout.problem import Problem, counted
+from handout.usage_error import UsageError, counted
 
 USUAL_SEEDS = 20  # as in a grading
 
@@ -39,7 +39,7 @@ def run_tests(course: Course, program: Path, tests: list[str], seeds: Iterable[i
                           capture_output=True, encoding="utf-8", errors="replace", env=environment)
     answers = {answer["id"]: answer["run"] for answer in map(json.loads, filter(None, done.stdout.split("\n")))}
     if len(answers) < len(pairs):
-        raise Problem(f"{program} exited early, with exit code {done.returncode}: {done.stderr[-500:]}")
+        raise UsageError(f"{program} exited early, with exit code {done.returncode}: {done.stderr[-500:]}")
     return [Run(*pair, answers[number]["verdict"], answers[number]["message"], answers[number]["rule"]["id"])
             for number, pair in enumerate(pairs)]
 

@@ -9,7 +9,7 @@ from handout.course.tests import Test
 from handout.files import Files, bytes_of
 from handout.labs import Lab
 from handout.own_tests import MOST_SCENARIO_BYTES, SCENARIO_LABS, SCENARIO_LIMIT
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 SUFFIX = "_test.play"
 _USUAL_POINTS = 5  # [points] changes them
@@ -19,9 +19,9 @@ _MOST_TITLE_BYTES = 95  # tests::Worth
 def scenario_test(folder: Path, path: str, text: str, lab: Lab, suites: dict[str, str]) -> Test:
     """Raft2B.LostEntry is the test of raft_2b_lost-entry_test.play. `suites` has Raftlab's suite of each stage."""
     if not (lab.root / "tests" / lab.folder / "play/lab.cc").exists():
-        raise Problem(f"{folder / path}: lab {lab.name} has no scenarios; {SCENARIO_LABS} have them.")
+        raise UsageError(f"{folder / path}: lab {lab.name} has no scenarios; {SCENARIO_LABS} have them.")
     if len(bytes_of(text)) > MOST_SCENARIO_BYTES:
-        raise Problem(f"{folder / path}: {SCENARIO_LIMIT}.")
+        raise UsageError(f"{folder / path}: {SCENARIO_LIMIT}.")
     words = re.findall("[A-Za-z0-9]+", PurePosixPath(path).name.removesuffix(SUFFIX))
     places = [at for at, word in enumerate(words) if word.upper() in lab.stages]
     stage = _stage_of(folder / path, words[places[0]].upper() if places else "", text, lab)
@@ -46,13 +46,13 @@ def sources_of_scenarios(tests: list[Test], files: Files, replaced: list[str]) -
 def _stage_of(path: Path, in_name: str, text: str, lab: Lab) -> str:
     in_header = header_line("lab", text).upper()
     if in_header not in ("", lab.name, *lab.stages):
-        raise Problem(f"{path} has the line `lab {in_header[:20]}`, but is in the folder of lab {lab.name}.")
+        raise UsageError(f"{path} has the line `lab {in_header[:20]}`, but is in the folder of lab {lab.name}.")
     stages = {in_name, in_header} - {"", lab.name}
     if not stages:
         example = f"{lab.folder}_{lab.stages[0].lower()}_{path.name}"
-        raise Problem(f"{path} names no stage; write the stage into its name, as in {example}.")
+        raise UsageError(f"{path} names no stage; write the stage into its name, as in {example}.")
     if len(stages) > 1:
-        raise Problem(f"{path} has {in_name} in its name, and the line `lab {in_header}`; change one of them.")
+        raise UsageError(f"{path} has {in_name} in its name, and the line `lab {in_header}`; change one of them.")
     return stages.pop()
 
 

@@ -26,7 +26,7 @@ from handout.files import SHARED_MODULES, Files, locked, read_text, sha256_of, w
 from handout.marks import without_marked
 from handout.machine import user_cache
 from handout.private import make_cache_folder
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 Programs = dict[str, Path | None]  # the built files, by their paths in a build folder; None if a file is not built
 
@@ -45,7 +45,7 @@ def make_site(course: Course, build: Path, wanted: list[str], with_programs: boo
     used = [lab for lab in course.labs if lab.stages[0] in course.stages]
     labs = [lab.folder for lab in used if wants_all or lab.folder in wanted]
     if not labs:
-        raise Problem(f"the course has no stage of {wanted[0]}/; its stages are {' '.join(course.stages)}.")
+        raise UsageError(f"the course has no stage of {wanted[0]}/; its stages are {' '.join(course.stages)}.")
     extended = [lab.folder for lab in used if course.test_sources(lab.folder)]
     due = [lab for lab in extended if lab in labs]
     sources = course.with_index(sources_of(course) | course.files, course.for_staff(with_folder=True))

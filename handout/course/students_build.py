@@ -18,7 +18,7 @@ from handout.course.tests import PLAYER
 from handout.cut import skeleton_of, solution_of
 from handout.files import Files
 from handout.labs import lab_of
-from handout.problem import Problem, say
+from handout.usage_error import UsageError, say
 
 
 def find_helpers(course: Course, may_compile: bool = True) -> None:
@@ -32,7 +32,7 @@ def find_helpers(course: Course, may_compile: bool = True) -> None:
     if may_compile and not is_complete:
         try:
             _read_symbols(course)
-        except (Problem, OSError) as problem:
+        except (UsageError, OSError) as problem:
             why = str(problem).removeprefix("lab: ").partition("\n")[0].rstrip(":.")
     needs = known_needs(course)
     unknown = [path for path in helpers if path not in (needs or {}) and not is_secret(path)]
@@ -65,11 +65,11 @@ def try_published(course: Course, files: Files, may_build: bool) -> None:
                 begun = _with_only(course, files | below | skeleton_of(lab, last, course.skeleton == "bare"))
                 make_site(begun, _framework_build(course), [lab.folder], with_programs=True, for_students=True)
         site = make_site(published, _framework_build(course), labs, with_programs=True, for_students=True)
-    except Problem as problem:
-        raise Problem(*problem.args, "nothing was published, because the public tests and the skeletons must "
+    except UsageError as problem:
+        raise UsageError(*problem.args, "nothing was published, because the public tests and the skeletons must "
                                      "build without the withheld files and the sections for the staff.") from problem
     if failure := failure_of_reference(published, site.build, [it for it in published.stages if it in course.released]):
-        raise Problem(f"nothing was published, because {failure}")
+        raise UsageError(f"nothing was published, because {failure}")
 
 
 def try_limits(course: Course, may_build: bool) -> None:
@@ -82,7 +82,7 @@ def try_limits(course: Course, may_build: bool) -> None:
         return
     framework = _framework_build(course)
     if failure := missed_limit(course, make_site(course, framework, [], with_programs=False).build, stages, framework):
-        raise Problem(f"nothing was published, because {failure}")
+        raise UsageError(f"nothing was published, because {failure}")
 
 
 def _read_symbols(course: Course) -> None:
@@ -94,7 +94,7 @@ def _read_symbols(course: Course) -> None:
     with compiled_for_students(replace(course, files=texts), _framework_build(course),
                                users + helpers_of(course)) as objects:
         if broken := [path for path in users if path not in objects]:
-            raise Problem(f"{broken[0]} does not compile in the form that students would get.")
+            raise UsageError(f"{broken[0]} does not compile in the form that students would get.")
         remember_needs(course, needs_in(objects))
 
 

@@ -18,7 +18,7 @@ from handout.files import bytes_of, sha256_of, write_whole
 from handout.labs import version_of
 from handout.machine import user_cache
 from handout.private import make_cache_folder
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 Needs = dict[str, list[str]]  # the helpers that a source uses directly; no entry if the source does not compile
 
@@ -73,7 +73,7 @@ def _symbols_in(file: Path) -> _Symbols:
     done = subprocess.run(["nm", "--portability", "--extern-only", file], capture_output=True, encoding="utf-8",
                           errors="replace", check=False)
     if done.returncode != 0:
-        raise Problem(f"nm cannot read {file}: {done.stderr.strip()}")
+        raise UsageError(f"nm cannot read {file}: {done.stderr.strip()}")
     rows = [line.split()[:2] for line in done.stdout.splitlines()]
     return _Symbols(defined={name for name, kind in rows if kind not in (_UNDEFINED, *_WEAK_REFERENCES)},
                     undefined={name for name, kind in rows if kind == _UNDEFINED})

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from handout.files import Files, as_unicode, bytes_of, read_text, text_of
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 HIDDEN = "_hidden_test.cc"
 STEP_CHECKS = "_steps_test.cc"  # our sources with this ending have no graded test
@@ -106,5 +106,5 @@ def _declarations(path: str, sources: Files, suites: dict[str, str]) -> Iterator
 
 def _points(path: str, name: str, text: str) -> float:
     if not re.fullmatch(r"\d+\.?\d*|\.\d+", text):
-        raise Problem(f"{path}: write the points of {name} as a plain non-negative number, not as `{text}`.")
+        raise UsageError(f"{path}: write the points of {name} as a plain non-negative number, not as `{text}`.")
     return float(text)

@@ -12,7 +12,7 @@ from handout.course.linking import programs_of
 from handout.course.model import Course
 from handout.files import read_text
 from handout.machine import compiler_jobs
-from handout.problem import say
+from handout.usage_error import say
 
 
 def build_in_workshop(course: Course, workshop: Path, preset: str, labs: list[str]) -> dict[str, Path]:

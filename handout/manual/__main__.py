@@ -11,7 +11,7 @@ from handout.labs import ROOT, load_labs
 from handout.manual.costs import costs_file, lists_other_tests
 from handout.manual.failures import Failures
 from handout.manual.tables import Tables
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from handout.rules import stale_pages
 
 
@@ -37,7 +37,7 @@ def main() -> int:
     failures = Failures()
     try:
         stale = right_texts(failures)
-    except Problem as problem:
+    except UsageError as problem:
         print(problem, file=sys.stderr)
         return 2
     for path, text in stale.items():

@@ -5,12 +5,12 @@ import subprocess
 import sys
 from pathlib import Path
 
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 
 def commands_text(root: Path) -> str:
     command = [sys.executable, "-X", "utf8", "-BEm", "tools.publish.commands_page"]
     done = subprocess.run(command, cwd=root, stdout=subprocess.PIPE, encoding="utf-8", check=False)
     if done.returncode != 0:
-        raise Problem("cannot write docs/commands.md; see the message above.")
+        raise UsageError("cannot write docs/commands.md; see the message above.")
     return done.stdout

@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from handout.labs import ROOT
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 
 class Failures:
@@ -29,7 +29,7 @@ class Failures:
 
 
 def _reason_of(error: Exception) -> str:
-    if isinstance(error, Problem):
+    if isinstance(error, UsageError):
         return " ".join(error.args)
     if isinstance(error, subprocess.CalledProcessError):
         return f"{Path(error.cmd[0]).name} ended with exit code {error.returncode}."

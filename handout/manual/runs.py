@@ -12,7 +12,7 @@ from typing import Any
 
 from handout.course.tests import stage_of
 from handout.labs import ROOT, Lab, lab_of
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 MARKED = re.compile(r"<!-- (figure|moments|report|log|lines|tests|steps|step|task)"
                     r"(?: ([\w+]+))?(?:: (.*?))? -->(.*?)<!-- end -->", re.S)
@@ -29,7 +29,7 @@ def build_bugs(tool: Path, names: Collection[str]) -> dict[str, str]:
         return {}
     done = subprocess.run([tool, "mutants", "--build-only", *sorted(names)], stdout=subprocess.PIPE, text=True, check=False)
     if done.returncode != 0:
-        raise Problem("the known bugs of the pages could not be built.")
+        raise UsageError("the known bugs of the pages could not be built.")
     # The folder of each is NAME.DIGEST.
     return {Path(path).parent.stem: path for path in done.stdout.splitlines()}
 

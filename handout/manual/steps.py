@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from handout.files import Files, read_text
 from handout.labs import ROOT
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 
 @dataclass(frozen=True)
@@ -30,7 +30,7 @@ def steps_of(stage: str, own_files: Files = {}) -> list[Step]:
                 lines += ["", "**Checked by:** " + ", ".join(f"`{name}`" for name in row["passes"])]
             steps.append(Step(number, str(row["title"]), "\n".join(lines) + "\n"))
     except (FileNotFoundError, ValueError, LookupError, TypeError, AttributeError) as error:
-        raise Problem(f"{path} must be a JSON list of steps, each with a title and a text.") from error
+        raise UsageError(f"{path} must be a JSON list of steps, each with a title and a text.") from error
     return steps
 
 
@@ -65,7 +65,7 @@ def _step_called(name: str, own_files: Files) -> Step:
     for step in steps_of(stage, own_files):
         if str(step.number) == number:
             return step
-    raise Problem(f'a page has a marker for the step "{name}", which is not in handout/pages/steps/{stage}.json.')
+    raise UsageError(f'a page has a marker for the step "{name}", which is not in handout/pages/steps/{stage}.json.')
 
 
 def _with_hanging_indents(lines: list[str]) -> list[str]:

@@ -12,7 +12,7 @@ from handout.manual.commands import commands_text
 from handout.manual.contents import CONTENTS, INDEX
 from handout.manual.parts import LOCK_ANNOTATIONS, Parts, table_of
 from handout.manual.runs import MARKED
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 _TABLE = re.compile(r"(<!-- table: (\w+) -->).*?(<!-- end -->)", re.DOTALL)
 
@@ -38,7 +38,7 @@ class Tables:
             "stages": self._stage_rows, "bugs": _number_of_bugs, "report": _short_report, "test": _sample_test,
             "annotations": lambda: LOCK_ANNOTATIONS}
         if found[2] not in makers:
-            raise Problem(f"unknown table {found[2]}; the tables are {', '.join(makers)}.")
+            raise UsageError(f"unknown table {found[2]}; the tables are {', '.join(makers)}.")
         return found[1] + makers[found[2]]() + found[3]
 
     def _lab_rows(self) -> str:

@@ -16,7 +16,7 @@ from handout.course.model import Course
 from handout.files import Files, read_text, text_of
 from handout.labs import stages_of
 from handout.leaks import is_copy_of_solution, names_of_hidden_tests, secret_lines_of
-from handout.problem import Problem, say
+from handout.usage_error import UsageError, say
 from handout.update import RECEIPT, STAGING
 
 _FOR_STAFF = re.compile(r"(^|/)(solution-\w\w|known_bugs|variants)/|_hidden_test\.")
@@ -27,7 +27,7 @@ _DAMAGE = (tarfile.TarError, zipfile.BadZipFile, EOFError, zlib.error, lzma.LZMA
 
 
 def released_archives(course: Course) -> Files:
-    """Returns them by name. Raises a Problem if one has something else than its name says."""
+    """Returns them by name. Raises a UsageError if one has something else than its name says."""
     named = {course.folder / f"{kind}-{stage}.tar.gz": f"the {kind} of {stage}"
              for stage in course.released for kind in ("handout", "update")}
     named = {path: what for path, what in named.items() if path.is_file()}
@@ -35,7 +35,7 @@ def released_archives(course: Course) -> Files:
     for path, what in named.items():
         files = _contents_of(path)
         if why := _why_private(files, course, secret_lines) or _why_misnamed(files, what):
-            raise Problem(f"{path} is not offered to students, because {why}; "
+            raise UsageError(f"{path} is not offered to students, because {why}; "
                           f"move it out of the course's folder, or replace it with {what}.")
     return {path.name: read_text(path) for path in named}
 
@@ -44,7 +44,7 @@ def _contents_of(path: Path) -> Files:
     try:
         files = _unpacked(path.read_bytes(), _DEEPEST_ARCHIVE)
     except _DAMAGE as error:
-        raise Problem(f"{path} is damaged or incomplete; write it again with `./lab release`.") from error
+        raise UsageError(f"{path} is damaged or incomplete; write it again with `./lab release`.") from error
     if files is None:
         say(f"WARNING: {path} is not an archive, so students cannot unpack it.")
     return files or {path.name: read_text(path)}

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from handout.output_folder import Entries, OutputFolder, sum_of
-from handout.problem import Misuse
+from handout.usage_error import Misuse
 
 STAFF, COURSE, STAGE = "--staff", "--course", "--stage"
 _FORMAT = "raftlab-site-2"

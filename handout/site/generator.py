@@ -16,7 +16,7 @@ from handout.boxes import STYLE
 from handout.chapter import Chapter, chapter_of
 from handout.chapter_links import html_path, with_live_links
 from handout.files import read_text, write_files
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from handout.site.pages import Menu, Site
 
 _THEME = Path(__file__).with_name("theme")
@@ -28,7 +28,7 @@ _HEADING = re.compile(r'<h([1-6]) id="([^"]*)">(.*?)</h\1>', re.DOTALL)
 def generate(site: Site, work: Path) -> Path:
     """Returns a folder in `work` with the finished site."""
     if not shutil.which("mkdocs"):
-        raise Problem("the site needs MkDocs and its theme: install the packages mkdocs and mkdocs-material.")
+        raise UsageError("the site needs MkDocs and its theme: install the packages mkdocs and mkdocs-material.")
     chapters = {path: chapter_of(text) for path, text in site.files.items() if path.endswith(".md")}
     outlines = {path: _outline_of(chapter) for path, chapter in chapters.items()}
     write_files(work / "pages", site.files | outlines | {_BOXES: read_text(STYLE)})
@@ -36,7 +36,7 @@ def generate(site: Site, work: Path) -> Path:
     write_files(work, {"mkdocs.yml": json.dumps(_settings_of(site), ensure_ascii=False)})
     done = subprocess.run(["mkdocs", "build", "--quiet"], cwd=work, capture_output=True, text=True, errors="replace", check=False)
     if done.returncode != 0:
-        raise Problem(f"MkDocs failed:\n{done.stderr.strip()}")
+        raise UsageError(f"MkDocs failed:\n{done.stderr.strip()}")
     made = work / "site"
     for page in chapters:
         text = _for_theme(with_live_links(page, chapters, site.files.get))

@@ -16,7 +16,7 @@ from handout.course.model import Course
 from handout.files import text_of
 from handout.labs import ROOT, Lab, version_of
 from handout.leaks import is_copy_of_solution, secret_lines_of
-from handout.problem import Problem, Progress, say
+from handout.usage_error import UsageError, Progress, say
 
 ARCHIVE_FOLDER = "raftlab-portable"  # the top folder of every version, so that a newer archive upgrades in place
 CHECKSUMS = "SHA256SUMS"
@@ -45,10 +45,10 @@ def lacking_processors(archives: list[str]) -> list[str]:
 
 
 def installers_of(course: Course) -> list[Installer]:
-    """Raises a Problem if one of them is damaged or contains solutions."""
+    """Raises a UsageError if one of them is damaged or contains solutions."""
     own = _installers_in(course.folder, course.labs)
     if course.archives and (archive := next((it for it in own if it.processor), None)):
-        raise Problem(f"course.toml links to archives, so {archive.path} would not be used; keep one of the two.")
+        raise UsageError(f"course.toml links to archives, so {archive.path} would not be used; keep one of the two.")
     # An archive has the pages and tests of all stages, which a course with handouts may want to hide.
     begins_with_handout = (course.folder / f"handout-{course.stages[0]}.tar.gz").exists()
     if own or course.archives or begins_with_handout:
@@ -71,7 +71,7 @@ def _installers_in(folder: Path, labs: list[Lab]) -> list[Installer]:
         with Progress(f"checking {path.name}"):
             installer = _inspect(path, secret_lines)
         if installer.name in by_name:
-            raise Problem(f"{by_name[installer.name].path} and {path} are for the same system; remove one of them.")
+            raise UsageError(f"{by_name[installer.name].path} and {path} are for the same system; remove one of them.")
         if installer.version != version_of(ROOT):
             say(f"WARNING: {path} is Raftlab {installer.version}, but the course is published with "
                 f"{version_of(ROOT)}, so students may get different tests.")
@@ -86,17 +86,17 @@ def _inspect(path: Path, secret_lines: set[str]) -> Installer:
         for name, data in _files_of_package(path) if is_debian else _files_of_archive(path):
             text = "" if b"\0" in data else text_of(data)
             if _FOR_STAFF.search(name) or is_copy_of_solution(text, secret_lines):
-                raise Problem(f"{path} contains solutions or other files for the staff, such as {name}; "
+                raise UsageError(f"{path} contains solutions or other files for the staff, such as {name}; "
                               "move it out of the course's folder.")
             if name.endswith("/share/raftlab/VERSION"):
                 version = "".join(re.findall(r"[\d.]", text))
             elif name == f"{ARCHIVE_FOLDER}/libexec/raftlab/facts.sh":
                 processor = "".join(re.findall(r"^processor=(\w+)$", text, re.MULTILINE))
     except (tarfile.TarError, gzip.BadGzipFile, EOFError, zlib.error) as error:
-        raise Problem(f"{path} is damaged or incomplete; copy it again.") from error
+        raise UsageError(f"{path} is damaged or incomplete; copy it again.") from error
     if not version or not (is_debian or processor):
         kind = "Debian package" if is_debian else "portable archive"
-        raise Problem(f"{path} is not a {kind} of Raftlab; replace it with that of the release.")
+        raise UsageError(f"{path} is not a {kind} of Raftlab; replace it with that of the release.")
     name = re.sub(r"[^\w.-]+", "-", path.name, flags=re.ASCII) if is_debian else archive_name(processor)
     return Installer(path, name, version, processor, hashlib.sha256(path.read_bytes()).hexdigest())
 
@@ -108,7 +108,7 @@ def _files_of_archive(path: Path) -> Iterator[tuple[str, bytes]]:
 
 def _files_of_package(path: Path) -> Iterator[tuple[str, bytes]]:
     if not shutil.which("dpkg-deb"):
-        raise Problem(f"{path} cannot be checked for solutions without dpkg-deb; install dpkg, or remove the file.")
+        raise UsageError(f"{path} cannot be checked for solutions without dpkg-deb; install dpkg, or remove the file.")
     with subprocess.Popen(["dpkg-deb", "--fsys-tarfile", path.absolute()], stdout=subprocess.PIPE,
                           stderr=subprocess.DEVNULL) as reader:
         yield from _files_in(reader.stdout)

@@ -26,7 +26,7 @@ from handout.leaks import hidden_tests_in
 from handout.manual.contents import CONTENTS, INDEX, STUDENT_PAGES, TITLES
 from handout.manual.links import links_in, without_dead_links
 from handout.marks import with_marked, without_marked
-from handout.problem import say
+from handout.usage_error import say
 from handout.release import unpack_command
 from handout.site.archives import released_archives
 from handout.site.first_day import (checksums_of, commands_with_archive, download_link, section_for_mac,

@@ -15,7 +15,7 @@ from urllib.parse import quote
 from handout.course.tests import stage_of
 from handout.labs import load_labs
 from handout.manual.runs import COMMAND, MARKED, STORIES, build_bugs, data_of, program_of, public_tests, with_data
-from handout.problem import Problem, Progress, counted, say
+from handout.usage_error import UsageError, Progress, counted, say
 from handout.site.pages import Site
 
 _IMAGE = re.compile(r"!\[[^\]]*\]\([^)\s]*?figures/([^)\s/]+)\.svg\)")
@@ -84,7 +84,7 @@ def _runs_in(site: Site) -> dict[str, Run]:
 
 def _story_of(name: str) -> str:
     if not (STORIES / f"{name}.gz").exists():
-        raise Problem(f"the figure {name} has no stored run; type handout/pages/make_figures.")
+        raise UsageError(f"the figure {name} has no stored run; type handout/pages/make_figures.")
     return gzip.decompress((STORIES / f"{name}.gz").read_bytes()).decode()
 
 
@@ -93,7 +93,7 @@ def _picture_of(program: list[str], run: Run) -> str:
         page = Path(folder, "run.html")
         done = subprocess.run([*program, "--replay", run.test, "--seed", run.seed, "--html", page], capture_output=True, check=False)
         if not page.exists():
-            raise Problem(f"{run.test} with seed {run.seed} produced no picture (exit code {done.returncode}).")
+            raise UsageError(f"{run.test} with seed {run.seed} produced no picture (exit code {done.returncode}).")
         return page.read_text(encoding="utf-8")
 
 

@@ -16,7 +16,7 @@ from handout.course.publish import publication_of
 from handout.course.published import parse_published
 from handout.files import bytes_of, write_files
 from handout.labs import ROOT
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from handout.site.pages import site_of_course
 from handout.tree import Edition, tree_of
 from tools.install.folder.course_pages import pages_for
@@ -151,7 +151,7 @@ class OwnLab(Case):
         for marker, words in (("limit: toy.sun", "toy.sun"), ("limit: toy.sum {1}", "no limit"), ("lines: 0B", "0B"),
                               ("task: 0A 2", "0A 2")):
             self.write("handout/pages/0A.md", f"<!-- {marker} --><!-- end -->\n")
-            self.assertRaisesRegex(Problem, f"0A.md: .*{words}", self.warnings)
+            self.assertRaisesRegex(UsageError, f"0A.md: .*{words}", self.warnings)
 
 
 class Losses(Case):

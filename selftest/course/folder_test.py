@@ -13,7 +13,7 @@ from handout.course.link import LINK, course_of, remember
 from handout.course.published import read_published
 from handout.course.record import RECORD
 from handout.labs import load_labs
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 # The arguments of settle(), and a part of the sentence.
 ONE = '[[assignments]];stages = ["2A"]'
@@ -114,7 +114,7 @@ UNGRADED_SCENARIOS = [
 
 class FolderTest(CourseCase):
     def assert_refused(self, part, action=None):
-        with self.assertRaises(Problem) as caught:
+        with self.assertRaises(UsageError) as caught:
             (action or self.load)()
         self.assertIn(part, str(caught.exception))
         self.assertNotIn("\n", str(caught.exception))

@@ -20,7 +20,7 @@ from handout.course.published import parse_published
 from handout.course.runs import run_tests
 from handout.course.students_build import try_limits
 from handout.labs import ROOT, load_labs
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from tools.install.folder.course_news import news_between
 
 RULES = load_adjustable(ROOT)
@@ -74,7 +74,7 @@ class Entries(LimitsCase):
                 ('raft.idle-rpcs = 8;"raft.idle-rpcs" = 9', "appears twice in .limits."),
                 ("seeds = 3", "move it to the top of the file")):
             self.limit(entry)
-            with self.subTest(entry), self.assertRaisesRegex(Problem, words):
+            with self.subTest(entry), self.assertRaisesRegex(UsageError, words):
                 self.load()
 
     def test_a_test_is_dropped_when_all_its_budgets_are_off(self):
@@ -83,13 +83,13 @@ class Entries(LimitsCase):
         self.limit("raft.idle-rpcs = false;raft.command-rpcs = false;raft.election-rpcs = false")
         self.assertCountEqual(self.load().dropped, ["Raft2B.Count", "Raft2B.CountAfterElections"])
         self.limit("raft.apply-each = false", points="Raft2B.NoLostWakeUp = 9")
-        with self.assertRaisesRegex(Problem, "Raft2B.NoLostWakeUp checks only a budget that is off"):
+        with self.assertRaisesRegex(UsageError, "Raft2B.NoLostWakeUp checks only a budget that is off"):
             self.load()
 
     def test_an_own_test_must_not_check_a_budget_that_is_off(self):
         self.write("tests/raft/raft_2b_own_test.cc", hidden_test("Raft2B", "Own", "Check(raft_rules::kIdleRpcs);"))
         self.limit("raft.idle-rpcs = false")
-        with self.assertRaisesRegex(Problem, "raft.idle-rpcs is off, but tests/raft/raft_2b_own_test.cc uses it"):
+        with self.assertRaisesRegex(UsageError, "raft.idle-rpcs is off, but tests/raft/raft_2b_own_test.cc uses it"):
             self.load()
         self.limit("raft.idle-rpcs = false", top='dropped = ["Raft2B.Own"]')
         self.assertIn("Raft2B.Own", self.load().dropped)
@@ -117,7 +117,7 @@ class Entries(LimitsCase):
                       "  The rule raft.idle-rpcs has new limits: 8.\n", news)
         self.assertEqual(new.fields["schema"], "raftlab-course-4")
         for limits in ([], {"a.b": True}, {"a.b": []}, {"a.b": [1.5]}, {"a.b": ["soon"]}, {"a\n": [1]}):
-            with self.subTest(limits), self.assertRaisesRegex(Problem, "its field limits has an invalid value"):
+            with self.subTest(limits), self.assertRaisesRegex(UsageError, "its field limits has an invalid value"):
                 parse_published(json.dumps(json.loads(new.text) | {"limits": limits}).encode(), "it")
 
     def test_the_lists_agree_with_the_rules_and_the_tests(self):
@@ -146,7 +146,7 @@ class Runs(LimitsCase):
         self.limit("raft.idle-rpcs = 2", "1A = 20;2A = 40;2B = 40")
         try_limits(self.load(), may_build=True)
         self.limit("raft.idle-rpcs = 2")
-        with self.assertRaisesRegex(Problem, "nothing was published, .* misses your limit of raft.idle-rpcs"):
+        with self.assertRaisesRegex(UsageError, "nothing was published, .* misses your limit of raft.idle-rpcs"):
             try_limits(self.load(), may_build=True)
 
     def test_a_budget_that_is_off_ends_no_run(self):

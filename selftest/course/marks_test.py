@@ -12,7 +12,7 @@ from course_case import CourseCase
 
 from handout.cut import solution_of
 from handout.labs import lab_in
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from selftest.manual.chromium import open_tab
 from tools.launcher.command_line import parse
 from tools.launcher.staff_labs import with_stages_of_assignments
@@ -71,7 +71,7 @@ class CourseFileTest(CourseCase):
                           (ASSIGNMENT.replace(".md", ".docx"), "ends in .md, .txt or .pdf")):
             with self.subTest(text):
                 self.settle("1A = 100", points=text)
-                self.assertRaisesRegex(Problem, why, self.load)
+                self.assertRaisesRegex(UsageError, why, self.load)
 
 
 class MarkingTest(CourseCase):

@@ -12,7 +12,7 @@ from handout.files import write_whole
 from handout.labs import ROOT
 from handout.output_folder import OutputFolder
 from handout.private import make_cache_folder
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 
 def modes_of(*paths):
@@ -30,7 +30,7 @@ class OutputFolderTest(unittest.TestCase):
         OutputFolder(self.out).write({"a": b"2"})
         for name, why in (("b", "has changed"), ("c", "exists already")):
             (self.out / name).write_text("mine")
-            self.assertRaisesRegex(Problem, why, OutputFolder(self.out).write, {"a": b"3", name: b"3"})
+            self.assertRaisesRegex(UsageError, why, OutputFolder(self.out).write, {"a": b"3", name: b"3"})
         self.assertEqual([(self.out / name).read_text() for name in "abc"], ["2", "mine", "mine"])
 
     def test_a_rerun_finishes_after_each_write(self):

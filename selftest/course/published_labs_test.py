@@ -14,7 +14,7 @@ from handout.course.tests import helpers_in
 from handout.cut import skeleton_of
 from handout.files import bytes_of, write_files
 from handout.labs import ROOT
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from selftest.course.two_stages import lab_with_two_stages
 from tools.install.folder.labs import labs_of
 from tools.launcher.command_line import parse
@@ -109,14 +109,14 @@ class PublishedLabs(CourseCase):
                 ("batch", {"builds_on": ["none"]}, "builds on none/"),
                 ("raft", {}, "uses itself"), ("given", {}, "uses itself"), ("sim", {}, "uses itself")):
             text = json.dumps(good | {"files": [{"path": f"{folder}/lab.json", "text": json.dumps(manifest | change)}]})
-            with self.subTest(folder=folder, change=change), self.assertRaisesRegex(Problem, part):
+            with self.subTest(folder=folder, change=change), self.assertRaisesRegex(UsageError, part):
                 labs_of(parse_published(bytes_of(text), "it"))
 
     def test_a_stage_of_our_lab_is_refused_with_the_way_out(self):
         self.copy_batching()
         manifest = (self.folder / "batch/lab.json").read_text()
         self.write("batch/lab.json", manifest.replace('"6A"', '"2X"').replace('"6"', '"2"'))
-        self.assertRaisesRegex(Problem, 'cannot add a stage to it; .* "builds_on": ."raft"', self.load)
+        self.assertRaisesRegex(UsageError, 'cannot add a stage to it; .* "builds_on": ."raft"', self.load)
 
     def test_a_command_builds_a_lab_only_for_its_stages(self):
         self.copy_batching()
@@ -151,7 +151,7 @@ class PublishedLabs(CourseCase):
             self.settle("2A = 25;2B = 25;2C = 25;2D = 25", top=f'released = "{name}"', points=assignment)
             self.assertEqual(self.load().released, ["2A", "2B", "2C"])
         self.settle("2A = 50;2B = 25;2C = 25", top='released = "The Lag"', points=assignment)
-        self.assertRaisesRegex(Problem, "the nearest is The Log", self.load)
+        self.assertRaisesRegex(UsageError, "the nearest is The Log", self.load)
 
 
 if __name__ == "__main__":

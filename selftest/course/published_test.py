@@ -17,7 +17,7 @@ from handout.course.published import MOST_BYTES, parse_published
 from handout.files import bytes_of, text_of, write_files
 from handout.labs import ROOT, stages_of
 from handout.leaks import problems_of_pages, solution_lines
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from tools.launcher.read import write_pages
 from tools.publish.new_course import files_of_plan
 from tools.publish.syllabus import plan_of
@@ -271,7 +271,7 @@ class PublishedTest(CourseCase):
             ("[" * 100_000, "is not the course.json"), ("<html>", "a web page"), (text[:-9], "is not the course.json"),
             (text + " " * MOST_BYTES, "16 MiB")]
         for wrong, part in cases:
-            with self.subTest(part), self.assertRaisesRegex(Problem, part):
+            with self.subTest(part), self.assertRaisesRegex(UsageError, part):
                 parse_published(wrong.encode(), "it")
 
 

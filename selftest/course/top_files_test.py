@@ -14,7 +14,7 @@ from handout.course.top_files import obstacle_of, top_files_in
 from handout.files import bytes_of, write_files
 from handout.labs import ROOT, load_labs
 from handout.leaks import problems_in, solution_lines
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from handout.release import update_of
 from handout.tree import Edition, tree_of
 from tools.install.package.sources import Sources, students_tree
@@ -76,18 +76,18 @@ class TopFilesTest(CourseCase):
         for names in [*([name] for name in REFUSED), ["a.md", "A.md"], ["a", "A/b.md"]]:
             with self.subTest(names):
                 write_files(self.top, dict.fromkeys(names, ""))
-                self.assertRaisesRegex(Problem, "cannot go into a student's folder", self.load)
+                self.assertRaisesRegex(UsageError, "cannot go into a student's folder", self.load)
                 shutil.rmtree(self.top)
         for names in [*([name] for name in [*REFUSED, "../a.md", "a/../../b", "/a", "a//b", "."]), ["a", "a/b"]]:
             text = json.dumps(good | {"files": [{"path": f"folder/{name}", "text": ""} for name in names]})
-            with self.subTest(names), self.assertRaisesRegex(Problem, "cannot go into your folder|files.path"):
+            with self.subTest(names), self.assertRaisesRegex(UsageError, "cannot go into your folder|files.path"):
                 parse_published(text.encode(), "it")
 
     def test_a_link_cannot_publish_another_file(self):
         self.top.mkdir()
         for target in ("../course.toml", "../tests", "nowhere"):
             (self.top / "a.md").symlink_to(target)
-            self.assertRaisesRegex(Problem, "nor a link to a file in folder/", self.load)
+            self.assertRaisesRegex(UsageError, "nor a link to a file in folder/", self.load)
             (self.top / "a.md").unlink()
 
     def test_each_name_in_a_handout_is_reserved(self):

@@ -15,7 +15,7 @@ from course_case import CourseCase
 from handout.cut import solution_of
 from handout.files import read_text, write_files
 from handout.labs import ROOT, lab_of, load_labs
-from handout.problem import COMMAND, Problem, Verbatim, with_typed_name
+from handout.usage_error import COMMAND, UsageError, Verbatim, with_typed_name
 
 # These write to the terminal without Print(), Complain() or Say(). Each has no command, or calls WithTypedName().
 DIRECT_WRITERS = {"grading/export_command.cc", "grading/grade_class.cc", "grading/lend_command.cc",
@@ -63,7 +63,7 @@ class NameTest(CourseCase):
         self.enterContext(mock.patch.dict(os.environ, {COMMAND: r"my\ lab"}))
         self.assertEqual(with_typed_name("./lab a, `./lab b`, ../lab c, ./labrpc"),
                          r"my\ lab a, `my\ lab b`, ../lab c, ./labrpc")
-        self.assertEqual(str(Problem("./lab a", Verbatim("./lab b"))), "lab: my\\ lab a\nlab: ./lab b")
+        self.assertEqual(str(UsageError("./lab a", Verbatim("./lab b"))), "lab: my\\ lab a\nlab: ./lab b")
 
     def test_the_staff_can_paste_each_command_and_files_keep_their_name(self):
         tool = os.environ["RAFTLAB"]

@@ -15,7 +15,7 @@ from grading.known_bugs.edits import Edit, Misfit, apply_edits
 from grading.known_bugs.outdated import why_names_are_lost, why_outdated
 from grading.known_bugs.solutions import SUFFIXES, Solution
 from handout.labs import ROOT, Files, Lab, lab_in, lab_of
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from selftest.shortcuts.shortcut import HERE as SHORTCUTS
 from selftest.shortcuts.shortcut import LABS, finished, read_header_and_edits
 from step_edits import STEPS, omissions_file, read_omissions, removals_of_steps
@@ -94,7 +94,7 @@ class Fitting:
     def _blaming(self, path: Path, part: str = "") -> Iterator[None]:
         try:
             yield
-        except (Misfit, Problem) as misfit:
+        except (Misfit, UsageError) as misfit:
             finding = Finding(str(path.relative_to(ROOT)), f"{part}: {misfit}" if part else str(misfit))
             if finding not in self.findings:
                 self.findings.append(finding)

@@ -11,7 +11,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from handout.problem import Progress, counted, run_with_progress
+from handout.usage_error import Progress, counted, run_with_progress
 
 
 class ProgressTest(unittest.TestCase):

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from handout.cut import skeleton_of, solution_of
 from handout.labs import lab_in
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from handout.stages import stages_by_line
 
 STAGES = ("9A", "9B", "9C")
@@ -102,7 +102,7 @@ class TagTest(unittest.TestCase):
                      "a(1,\n2);  // [9B]", "if (x)\na();  // [9B]", "x = {1,\n2};  // [9B]", "{\n}  // [9B]",
                      "{  // [9C]\na();  // [9B]\n}"]:
             line = 5 + code[:code.upper().rindex("9")].count("\n")
-            with self.subTest(code), self.assertRaisesRegex(Problem, f"f.cc:{line}: "):
+            with self.subTest(code), self.assertRaisesRegex(UsageError, f"f.cc:{line}: "):
                 stages_by_line("f.cc", f"{OPENING}void F() {{\n{code}\n}}\n", STAGES, "9A")
 
 
@@ -133,7 +133,7 @@ class CutTest(unittest.TestCase):
         self.assertEqual(skeleton_of(lab, "9A"), {"toy/t.cc": "// Your code here (9B).\n", "toy/late.cc": "int late;\n"})
         self.assertEqual(solution_of(lab, "9A")["toy/t.cc"], "#ifdef X\nint a;\n#else\n#endif\n// Your code here (9B).\n")
         self.assertEqual(solution_of(lab, "9B")["toy/t.cc"], "#ifdef X\nint a;\n#else\n#endif\nint b;\n")
-        with self.assertRaisesRegex(Problem, "toy/t.cc:2: write a plain #if"):
+        with self.assertRaisesRegex(UsageError, "toy/t.cc:2: write a plain #if"):
             skeleton_of(self.lab({"t.cc": "\n#if LAB_SOLUTION || X\n#endif\n"}, {}), "9A")
 
     def test_comments_move_closer(self):
@@ -146,7 +146,7 @@ class CutTest(unittest.TestCase):
         self.assertEqual(solution_of(lab, "9A"),
                          {"toy/t.h": "int F();\n", "toy/t.cc": "int x;\n\nint F() { return 0; }\n"})
         self.assertEqual(list(skeleton_of(lab, "9A")), ["toy/t.cc"])
-        with self.assertRaisesRegex(Problem, "toy/t.h declares F in 9A"):
+        with self.assertRaisesRegex(UsageError, "toy/t.h declares F in 9A"):
             solution_of(self.lab(reference), "9A")
 
 

@@ -16,7 +16,7 @@ from unittest import mock
 
 from handout.files import MANIFEST, read_text, sha256_of, write_files
 from handout.pieces import digests_of
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from handout.update import RECEIPT, Plan, Receipt, complete_updates
 from merge_test import NEW, OLD, edited
 
@@ -109,7 +109,7 @@ class UpdateTest(unittest.TestCase):
 
     def test_an_update_waits_for_an_open_bracket(self):
         self.begin(edited(OLD, "  Serve();\n}", "  Serve();\n"))
-        self.assertRaisesRegex(Problem, "until the brackets in toy/toy.cc match", self.update)
+        self.assertRaisesRegex(UsageError, "until the brackets in toy/toy.cc match", self.update)
         write_files(self.root, edited(OLD))
         complete_updates(self.root)
         self.assertEqual(self.files(), edited(NEW))
@@ -145,12 +145,12 @@ class UpdateTest(unittest.TestCase):
 
     def test_a_damaged_plan_stops_the_update(self):
         write_files(self.root, {".update/9B.json": '{"stages": ['})
-        self.assertRaisesRegex(Problem, "unpack the update again", complete_updates, self.root)
+        self.assertRaisesRegex(UsageError, "unpack the update again", complete_updates, self.root)
 
     def test_a_damaged_receipt_stops_the_update(self):
         self.begin(OLD | {"notes.txt": ""})
         write_files(self.root, {RECEIPT: "<<<<<<< HEAD\n"})
-        self.assertRaisesRegex(Problem, "received.json is damaged", self.update)
+        self.assertRaisesRegex(UsageError, "received.json is damaged", self.update)
 
 
 if __name__ == "__main__":

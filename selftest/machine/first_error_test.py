@@ -16,7 +16,7 @@ from pathlib import Path
 
 from handout.labs import ROOT
 from handout.machine import plain_locale
-from handout.problem import fitted
+from handout.usage_error import fitted
 from tools.launcher.first_error import WithoutOverloads, first_error
 
 LIBRARY = """template <class T> int Inner(T value) { return value.size; }

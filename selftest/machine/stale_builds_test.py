@@ -13,7 +13,7 @@ from unittest import mock
 
 from handout.files import write_files
 from handout.labs import ROOT
-from handout.problem import Fault
+from handout.usage_error import Fault
 from tools.launcher.build import BuildFailed, build_targets
 
 PROJECT = """cmake_minimum_required(VERSION 3.25)

@@ -13,7 +13,7 @@ from handout.leaks import solution_lines
 from handout.manual.links import anchors_of, links_in
 from handout.manual.steps import steps_of, task_of_step
 from handout.marks import without_marked
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 LABS = load_labs()
 PAGES = {stage: (ROOT / f"handout/pages/{stage}.md").read_text() for lab in LABS for stage in lab.core}
@@ -155,7 +155,7 @@ class StepsTest(unittest.TestCase):
         self.assertIn("no test in your course", without_dropped([first, *others], task))
 
     def test_a_marker_for_an_unknown_step_gets_a_sentence(self) -> None:
-        self.assertRaisesRegex(Problem, '"2A 99", which is not in', task_of_step, "2A 99")
+        self.assertRaisesRegex(UsageError, '"2A 99", which is not in', task_of_step, "2A 99")
 
 
 class FoldsTest(unittest.TestCase):

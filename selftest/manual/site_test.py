@@ -23,7 +23,7 @@ from handout.leaks import solution_lines
 from handout.manual.contents import STUDENT_PAGES, TITLES
 from handout.manual.runs import MARKED
 from handout.manual.steps import steps_of
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from handout.site.folder import COURSE as FOR_COURSE
 from handout.site.folder import STAFF, Audience, SiteFolder
 from handout.site.generator import generate
@@ -102,13 +102,13 @@ class Folder(Case):
         write_files(self.out, {"CNAME": "mine"})
         replace_site(self.out, self.made("index.html"))
         self.assertEqual({path.name for path in self.out.iterdir()}, {".git", "CNAME", LIST, "index.html"})
-        self.assertRaisesRegex(Problem, "CNAME exists already", replace_site, self.out, self.made("CNAME"))
+        self.assertRaisesRegex(UsageError, "CNAME exists already", replace_site, self.out, self.made("CNAME"))
         self.assertEqual(read_text(self.out / "CNAME"), "mine")
 
     def test_an_edited_page_stays(self):
         replace_site(self.out, self.made("index.html"))
         write_files(self.out, {"index.html": "mine"})
-        self.assertRaisesRegex(Problem, "index.html has changed", replace_site, self.out, self.made("other.html"))
+        self.assertRaisesRegex(UsageError, "index.html has changed", replace_site, self.out, self.made("other.html"))
         self.assertEqual(read_text(self.out / "index.html"), "mine")
 
     def test_a_folder_keeps_its_audience(self):
@@ -122,7 +122,7 @@ class Folder(Case):
         for page, own, other in (("docs/grading.html", STAFF, FOR_COURSE), ("docs/world.html", FOR_COURSE, STAFF)):
             out = self.work / own
             write_files(out, {LIST: f"raftlab-site-1\n{page}\nindex.html\n", page: "old", "index.html": "old"})
-            self.assertRaisesRegex(Problem, "keeps its audience", replace_site, out, self.made("index.html"), other)
+            self.assertRaisesRegex(UsageError, "keeps its audience", replace_site, out, self.made("index.html"), other)
             replace_site(out, self.made("index.html"), own)
             self.assertEqual(texts_of(out) | {LIST: ""}, {LIST: "", "index.html": "new"})
 
@@ -242,7 +242,7 @@ class StartPage(Case):
             write_files(self.work / f"packed{number}", files)
             with tarfile.open(self.work / "course/handout-2A.tar.gz", "w:gz") as archive:
                 archive.add(self.work / f"packed{number}", ".")
-            with self.subTest(why), self.assertRaisesRegex(Problem, why):
+            with self.subTest(why), self.assertRaisesRegex(UsageError, why):
                 site_of_course(self.work / "course")
 
     def test_without_archives_it_offers_the_file_for_the_package(self):
@@ -313,14 +313,14 @@ class Installers(Case):
         for name, secret in ((self.ARCHIVE, {"notes.txt": read_text(ROOT / "raft/election.cc")}),
                              ("raftlab_1.deb", {"usr/lib/raftlab-staff/digest": ""})):
             path = self.provide(name, secret)
-            self.assertRaisesRegex(Problem, "contains solutions", site_of_course, path.parent)
+            self.assertRaisesRegex(UsageError, "contains solutions", site_of_course, path.parent)
             path.unlink()
 
     def test_a_cut_off_file_is_refused(self):
         for name in (self.ARCHIVE, "raftlab_1.deb"):
             path = self.provide(name)
             path.write_bytes(path.read_bytes()[:-6])
-            self.assertRaisesRegex(Problem, "damaged or incomplete", site_of_course, path.parent)
+            self.assertRaisesRegex(UsageError, "damaged or incomplete", site_of_course, path.parent)
             path.unlink()
 
     def test_a_site_without_any_says_so(self):
@@ -345,9 +345,9 @@ class Installers(Case):
         self.assertRegex(re.sub("<[^>]*>", "", files["index.html"]), f"(?s)no archive for Arm.*{intel}")
         for wrong in ([intel.replace("https", "http")], [intel.replace("v1", "$(id)")], ["https://example.edu/"], [1],
                       [intel, arm.replace("v1", "v2")]):
-            self.assertRaisesRegex(Problem, "course.toml: .*archives", site_of_course, self.link(*wrong))
+            self.assertRaisesRegex(UsageError, "course.toml: .*archives", site_of_course, self.link(*wrong))
         self.provide(self.ARCHIVE)
-        self.assertRaisesRegex(Problem, "keep one of the two", site_of_course, self.link(intel))
+        self.assertRaisesRegex(UsageError, "keep one of the two", site_of_course, self.link(intel))
 
     def test_the_staffs_package_takes_only_the_archives_of_its_version(self):
         archive = self.provide(self.ARCHIVE)

@@ -25,7 +25,7 @@ if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")  # ./lab s
   raftlab_check(first_day LONG RANK 5 NEEDS micromamba debootstrap mkdocs chromium COMMAND ${python} ${here}/first_day_test.py)
 endif()
 set(of_folders tools/install/folder tools/launcher/updates.py handout/update.py handout/editable.py handout/records.py
-               handout/files.py handout/problem.py selftest/package/forked.py)
+               handout/files.py handout/usage_error.py selftest/package/forked.py)
 raftlab_check(interruption ABOUT ${of_folders} COMMAND ${python} ${here}/interruption_test.py Everyday)
 raftlab_check(interruption_long LONG COMMAND ${python} ${here}/interruption_test.py Long)
 raftlab_check(damaged_records ABOUT ${of_folders} tools/launcher/needed_labs.py COMMAND ${python} ${here}/damage_test.py)

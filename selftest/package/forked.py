@@ -57,7 +57,7 @@ def raftlab(*words: str) -> int:
 
 def finish_update() -> None:
     """Does what each ./lab does first, with the update's program in the same process."""
-    from handout.problem import FAILED, exit_on_problem
+    from handout.usage_error import FAILED, exit_on_problem
     from handout.update import complete_updates
     from tools.launcher.updates import complete_update
 
@@ -86,7 +86,7 @@ class ForkedCase(unittest.TestCase):
     def attempt(self, command: Callable[[], int | None],
                 prepare: Callable[[], object] = lambda: None) -> tuple[int, str]:
         """Calls the command in the folder. Returns its exit code, which is negative after a signal, and its output."""
-        from handout.problem import exit_on_fault
+        from handout.usage_error import exit_on_fault
 
         said = self.top / "said"
         if (child := os.fork()) == 0:

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from claims import Claims, run_practice
 from handout.labs import ROOT, lab_in, load_labs
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from handout.rules import load_tables
 from handout.site.exercises import add_exercises
 from handout.site.leaks import secrets_in
@@ -91,7 +91,7 @@ class Exercises(Claims):
             open_page_of(self.work, ["2a"])
         self.assertIn(f"{self.work}/2A.html", said.getvalue())
         for words in (["2B"], [], ["2A", "2B"]):
-            with self.assertRaisesRegex(Problem, ": 2A.$"):
+            with self.assertRaisesRegex(UsageError, ": 2A.$"):
                 open_page_of(self.work, words)
 
 

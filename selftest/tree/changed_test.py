@@ -16,7 +16,7 @@ ROOT = Path(__file__).resolve().parents[2]
 BUILD = Path(sys.argv.pop(1)).resolve()
 sys.path.append(str(ROOT))
 from handout.labs import load_labs  # noqa: E402
-from handout.problem import Problem  # noqa: E402
+from handout.usage_error import UsageError  # noqa: E402
 from tools.launcher.command_line import parse  # noqa: E402
 from tools.launcher.table import read_table  # noqa: E402
 from tools.upkeep.changes import Changes, changes_of, files_of  # noqa: E402
@@ -57,12 +57,12 @@ class ChangesTest(unittest.TestCase):
         self.assertEqual(changes_of(self.tree, None).files, uncommitted | {"committed"})
 
     def test_a_wrong_commit_and_a_missing_repository_are_named(self):
-        with self.assertRaisesRegex(Problem, "not a repository"):
+        with self.assertRaisesRegex(UsageError, "not a repository"):
             changes_of(self.tree, None)
         self.git("init")
         self.commit("a")
         for since in ("typo", "--all", ""):
-            with self.assertRaisesRegex(Problem, "--since needs a commit"):
+            with self.assertRaisesRegex(UsageError, "--since needs a commit"):
                 changes_of(self.tree, since)
 
 

@@ -13,7 +13,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from handout.labs import ROOT, load_labs  # noqa: E402
 from handout.manual.runs import MARKED  # noqa: E402
-from handout.problem import Problem  # noqa: E402
+from handout.usage_error import UsageError  # noqa: E402
 from handout.quoted_limits import QUOTED  # noqa: E402
 from handout.rules import HEADING, QUESTIONS, load_tables, stale_pages  # noqa: E402
 from selftest.counted import at_least  # noqa: E402
@@ -185,7 +185,7 @@ class GeneratorTest(unittest.TestCase):
                            ('"a.b", kSafety, "2A", "a", "{0}", {kFive}', "the limit kFive is neither an integer"),
                            ('"a.b", kSafety, "2A"', "kNew is not a row of literals")):
             self.add(row)
-            with self.assertRaisesRegex(Problem, words):
+            with self.assertRaisesRegex(UsageError, words):
                 load_tables(self.root)
 
 

@@ -11,7 +11,7 @@ namespace command_line {
 
 // Messages call the launcher ./lab. Returns the text with the name that works in the user's working
 // folder, which the file `lab` has derived. Apply it only on the way to the terminal, because files
-// are read in other places. handout/problem.py has the same function for Python.
+// are read in other places. handout/usage_error.py has the same function for Python.
 inline std::string WithTypedName(std::string_view text) {
   constexpr std::string_view kWritten = "./lab";
   const char* const typed = std::getenv("RAFTLAB_COMMAND");

@@ -7,7 +7,7 @@ import sys
 # The file is started by its path, because PYTHONPATH would reach all programs that the launcher starts.
 sys.path[0] = os.path.dirname(os.path.dirname(os.path.dirname(os.path.realpath(__file__))))
 
-from handout.problem import exit_on_fault  # noqa: E402
+from handout.usage_error import exit_on_fault  # noqa: E402
 
 if __name__ == "__main__":
     with exit_on_fault():  # the imports may already run out of memory

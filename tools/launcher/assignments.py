@@ -11,7 +11,7 @@ from typing import NamedTuple
 from handout.assignments import Assignment, assignments_in, key_of, late_policy_in, note_on_raft
 from handout.files import plain_text
 from handout.machine import LIMITS
-from handout.problem import Problem, say
+from handout.usage_error import UsageError, say
 from tools.launcher.command_line import CommandLine, hint_of_nearest, parse
 from tools.launcher.workspace import Workspace
 
@@ -33,7 +33,7 @@ def schedule_of(workspace: Workspace) -> Schedule:
         stages = [stage["name"] for stage in course["stages"] if stage["name"] in received]
         return Schedule(stages, assignments_in(course), late_policy_in(course), note_on_raft(course))
     except (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError) as error:
-        raise Problem("course.json is damaged; restore it, or get it again from your course.") from error
+        raise UsageError("course.json is damaged; restore it, or get it again from your course.") from error
 
 
 def pass_limits_to_tests(workspace: Workspace) -> None:
@@ -76,7 +76,7 @@ def with_stages_of_assignment(workspace: Workspace, line: CommandLine) -> Comman
         return _with_stages(workspace, line, named[0], schedule)
     if schedule.assignments and not re.fullmatch(r"\w\w(\+\w\w)*", word):
         names = [assignment.name for assignment in schedule.assignments]
-        raise Problem(f"there is no stage or assignment {word}{hint_of_nearest(word, names)}. "
+        raise UsageError(f"there is no stage or assignment {word}{hint_of_nearest(word, names)}. "
                       f"The assignments are: {', '.join(names)}.")
     return line
 
@@ -84,7 +84,7 @@ def with_stages_of_assignment(workspace: Workspace, line: CommandLine) -> Comman
 def _with_stages(workspace: Workspace, line: CommandLine, assignment: Assignment, schedule: Schedule) -> CommandLine:
     stages = [stage for stage in assignment.stages if stage in schedule.stages]
     if not stages:
-        raise Problem(f"you have no stage of {assignment.name} yet, so there is nothing to pack.")
+        raise UsageError(f"you have no stage of {assignment.name} yet, so there is nothing to pack.")
     if lacking := [stage for stage in assignment.stages if stage not in stages]:
         say(f"WARNING: {assignment.name} also has {' and '.join(lacking)}, which you have not begun.")
     out = line.value("--out") or f"handin-{_file_name_of(assignment)}.zip"

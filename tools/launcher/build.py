@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from pathlib import Path
 
 from handout.machine import compiler_jobs, plain_locale
-from handout.problem import SEE_DOCTOR, Fault, Problem, say
+from handout.usage_error import SEE_DOCTOR, Fault, UsageError, say
 from tools.launcher.first_error import WithoutOverloads, first_error
 from tools.launcher.locks import Lock, hold, show_step
 from tools.launcher.stale_builds import (correct_future_dates, discard_future_outputs, discard_if_stale,
@@ -66,7 +66,7 @@ def _configure(root: Path, preset: str, folder: Path) -> None:
     if presets.returncode != 0:
         raise Fault("cmake cannot read the presets, which require version 3.25; see its message above.")
     if f'"{preset}"' not in presets.stdout:
-        raise Problem(f"there is no preset {preset}; CMakePresets.json has them.")
+        raise UsageError(f"there is no preset {preset}; CMakePresets.json has them.")
     say(f"configuring {folder}")
     folder.mkdir(parents=True, exist_ok=True)
     # A failed attempt must not leave its compiler, or its missing libraries, in the cache.

@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from handout.problem import Misuse
+from handout.usage_error import Misuse
 from tools.launcher.table import FRAMEWORK, Argument, Command, read_table
 
 

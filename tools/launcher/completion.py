@@ -4,7 +4,7 @@
 import re
 from collections.abc import Iterator
 
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from tools.launcher.call import Call
 from tools.launcher.table import read_table
 from tools.launcher.workspace import Workspace
@@ -26,7 +26,7 @@ def complete(call: Call) -> None:
     words = call.line.words
     if words[:1] != ["--"]:
         if words not in ([], ["bash"], ["zsh"]):
-            raise Problem("completion is for bash and zsh.")
+            raise UsageError("completion is for bash and zsh.")
         print(_SCRIPT, end="")
         return
     *before, prefix = words[1:] or [""]

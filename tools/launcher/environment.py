@@ -22,7 +22,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from handout import machine
-from handout.problem import SEE_DOCTOR, Fault, say
+from handout.usage_error import SEE_DOCTOR, Fault, say
 from tools.launcher.browser import find_browser
 from tools.launcher.packages import uses_apt
 from tools.launcher.stale_builds import compiler_of_package, configured

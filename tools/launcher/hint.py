@@ -13,7 +13,7 @@ import textwrap
 
 from handout.assignments import printable
 from handout.files import plain_text
-from handout.problem import Problem, fitted, with_typed_name
+from handout.usage_error import UsageError, fitted, with_typed_name
 from tools.launcher.assignments import schedule_of
 from tools.launcher.call import Call
 from tools.launcher.command_line import CommandLine
@@ -57,10 +57,10 @@ def show_task_before_build(workspace: Workspace, line: CommandLine) -> None:
 def _chosen_stage(workspace: Workspace, typed: str) -> str:
     stages = schedule_of(workspace).stages
     if not typed and workspace.kind is not Kind.HANDOUT:  # a folder has filled in its current stage
-        raise Problem("name a stage, as in `./lab hint 2A`.")
+        raise UsageError("name a stage, as in `./lab hint 2A`.")
     stage = typed or _latest_stage(workspace)
     if stage not in stages:
-        raise Problem(f"you have no stage {stage}; name one of these: {' '.join(stages)}.")
+        raise UsageError(f"you have no stage {stage}; name one of these: {' '.join(stages)}.")
     return stage
 
 

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from handout.problem import Fault, say
+from handout.usage_error import Fault, say
 
 # The command as the user has typed it. A launcher that works for another one inherits it.
 TYPED = "RAFTLAB_TYPED"

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from handout.manifest import Manifest
-from handout.problem import Problem, say
+from handout.usage_error import UsageError, say
 from handout.records import TEXT, has_shape, read_json
 from tools.launcher import scenarios
 from tools.launcher.assignments import schedule_of
@@ -86,7 +86,7 @@ def of_service(workspace: Workspace, line: CommandLine) -> list[str]:
     services = [lab for lab in workspace.labs if (workspace.framework / f"tools/serve/labs/{lab.folder}.cc").exists()]
     labs = [lab.folder for lab in services if lab.name == wanted]
     if workspace.is_folder and not labs:
-        raise Problem(f"this folder has no service of lab {wanted}: {workspace.launcher} serve runs labs 2 to 5.")
+        raise UsageError(f"this folder has no service of lab {wanted}: {workspace.launcher} serve runs labs 2 to 5.")
     return labs
 
 

@@ -5,7 +5,7 @@ import os
 import subprocess
 from pathlib import Path
 
-from handout.problem import Fault, Problem, say
+from handout.usage_error import Fault, UsageError, say
 from tools.launcher.call import Call
 from tools.launcher.processes import become
 from tools.launcher.table import Command
@@ -75,7 +75,7 @@ def leave_conda() -> None:
 def install(call: Call) -> None:
     """`./lab install`. The file `lab` does this without Python, because a container's recipe has only that file."""
     if "--clangd" in call.line.values:  # tools/install/portable/first_use.sh answers for the archive
-        raise Problem("only the portable archive's `install --clangd`, without further words, adds a clangd.")
+        raise UsageError("only the portable archive's `install --clangd`, without further words, adds a clangd.")
     if call.workspace.installer is None:
         say("Raftlab is installed already.")
     else:

@@ -14,7 +14,7 @@ import shutil
 from collections.abc import Collection, Sequence
 from pathlib import Path
 
-from handout.problem import Fault, say
+from handout.usage_error import Fault, say
 from tools.launcher.build import BuildFailed
 from tools.launcher.command_line import CommandLine
 from tools.launcher.locks import hold, private_folder

@@ -7,7 +7,7 @@ import os
 import shutil
 from pathlib import Path
 
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from tools.launcher.browser import show_page
 from tools.launcher.call import Call
 from tools.launcher.packages import provide_packages
@@ -37,12 +37,12 @@ def open_page_of(pages: Path, wanted: list[str], copies: Path | None = None) -> 
     """`pages` is a folder with the files STAGE.html, and `wanted` should name one stage. `copies` gets that page."""
     stages = sorted(page.stem for page in pages.glob("*.html"))
     if not stages:
-        raise Problem("this copy of Raftlab has no exercises; a course's website links them from each stage's page.")
+        raise UsageError("this copy of Raftlab has no exercises; a course's website links them from each stage's page.")
     if len(wanted) != 1:
-        raise Problem(f"name one stage, as in `./lab practice {stages[-1]}`. These have exercises: {' '.join(stages)}.")
+        raise UsageError(f"name one stage, as in `./lab practice {stages[-1]}`. These have exercises: {' '.join(stages)}.")
     stage = wanted[0].upper()
     if stage not in stages:
-        raise Problem(f"there are no exercises for {wanted[0]}. These stages have some: {' '.join(stages)}.")
+        raise UsageError(f"there are no exercises for {wanted[0]}. These stages have some: {' '.join(stages)}.")
     page = pages / f"{stage}.html"
     if copies is not None:
         copies.mkdir(exist_ok=True)

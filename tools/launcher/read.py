@@ -14,7 +14,7 @@ from handout.chapter import chapter_of
 from handout.chapter_links import address_of, html_path, with_live_links
 from handout.files import Files, as_unicode, bytes_of, plain_text, read_text
 from handout.manifest import Manifest
-from handout.problem import Fault, Problem
+from handout.usage_error import Fault, UsageError
 from tools.launcher.book.menu import PAST_ALL_STEPS, marks_of_steps, neighbours_of, parts_of, sidebar_of
 from tools.launcher.browser import show_page
 from tools.launcher.call import Call
@@ -32,11 +32,11 @@ def open_page(call: Call) -> None:
     pages = _pages_in(root)
     page = next((page for page in pages if Path(page).stem.lower() == wanted), None)
     if page is None and (root / "course.json").exists():  # the staff's book has all stages, and the review answers
-        raise Problem(f"your course has no such page; name one of these: {' '.join(Path(it).stem for it in pages)}")
+        raise UsageError(f"your course has no such page; name one of these: {' '.join(Path(it).stem for it in pages)}")
     if page is None and STAFF in call.workspace.audiences and STAFF in call.workspace.delegates:
         call.workspace.delegates[STAFF](call.workspace, call.line)  # the staff's package has the whole manual
     if page is None:
-        raise Problem(f"name one of these pages: {' '.join(Path(page).stem for page in pages)}")
+        raise UsageError(f"name one of these pages: {' '.join(Path(page).stem for page in pages)}")
     try:
         out = call.workspace.place_for_pages()
         starts = write_pages(root, out)

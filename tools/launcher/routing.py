@@ -11,7 +11,7 @@ import sys
 from collections.abc import Sequence
 from typing import Any
 
-from handout.problem import (COMMAND, FAILED, FAULT, SEE_DOCTOR, USAGE, Fault, Problem, say, shortage_behind,
+from handout.usage_error import (COMMAND, FAILED, FAULT, SEE_DOCTOR, USAGE, Fault, UsageError, say, shortage_behind,
                              with_typed_name)
 from tools.launcher import environment, scenarios
 from tools.launcher.build import BuildFailed
@@ -35,7 +35,7 @@ def launch(workspace: Workspace, words: list[str]) -> int:
     os.environ[TYPED] = os.environ.pop(f"{TYPED}_BY_USER", "") or shlex.join([workspace.launcher, *words])
     try:
         return _route(*_take_preset(workspace, words))
-    except Problem as problem:
+    except UsageError as problem:
         if shortage_behind(problem):
             raise
         is_of_machine = isinstance(problem, Fault) and not isinstance(problem, BuildFailed)
@@ -57,7 +57,7 @@ def _take_preset(workspace: Workspace, words: list[str]) -> tuple[Workspace, lis
     if words[:1] != ["--preset"]:
         return workspace._replace(chosen_preset=os.environ.get("LAB_PRESET", "")), words
     if not "".join(words[1:2]):
-        raise Problem("--preset needs the name of a preset in CMakePresets.json.")
+        raise UsageError("--preset needs the name of a preset in CMakePresets.json.")
     return workspace._replace(chosen_preset=words[1]), words[2:]
 
 
@@ -87,14 +87,14 @@ def _route(workspace: Workspace, words: list[str]) -> int:
 
 def _check_presence(workspace: Workspace, row: Command) -> None:
     if not workspace.has(row):
-        raise Problem(row.absent)
+        raise UsageError(row.absent)
 
 
-def _unknown_command(word: str, table: Table) -> Problem:
+def _unknown_command(word: str, table: Table) -> UsageError:
     if word.startswith("-"):
-        return Problem("begin with a command, as in `./lab test 2A`; `./lab --help` shows all.")
+        return UsageError("begin with a command, as in `./lab test 2A`; `./lab --help` shows all.")
     hint = hint_of_nearest(word, [command.name for command in table.documented()])
-    return Problem(f"there is no command {word}{hint}. `./lab --help` shows all.")
+    return UsageError(f"there is no command {word}{hint}. `./lab --help` shows all.")
 
 
 def _print_overview(workspace: Workspace, table: Table) -> int:

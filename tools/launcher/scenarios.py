@@ -16,7 +16,7 @@ from pathlib import Path
 
 from handout.files import plain_text
 from handout.own_tests import MOST_SCENARIO_BYTES, SCENARIO_LABS, SCENARIO_SUFFIX
-from handout.problem import Problem, say
+from handout.usage_error import UsageError, say
 from tools.launcher.command_line import CommandLine, parse
 from tools.launcher.workspace import Workspace
 
@@ -77,7 +77,7 @@ def lab_of(workspace: Workspace, path: Path) -> str:
     """Returns the folder of the scenario's lab. If its `lab` line is wrong, the player of another lab says so."""
     playable = playable_labs(workspace)
     if not playable:
-        raise Problem(f"{path.name} cannot run here: only {SCENARIO_LABS} have scenarios.")
+        raise UsageError(f"{path.name} cannot run here: only {SCENARIO_LABS} have scenarios.")
     name = stage_of(path)[:1]
     candidates = [*(lab.folder for lab in workspace.labs if lab.name == name), path.resolve().parent.name]
     return next((lab for lab in candidates if lab in playable), playable[0])
@@ -155,8 +155,8 @@ def _files_in(folder: Path) -> list[Path]:
     return sorted(path for path in folder.glob("[!.]*") if path.suffix.lower() == SUFFIX and path.is_file())
 
 
-def _same_name(one: Path, other: Path) -> Problem:
-    return Problem(f"{one} and {other} would both be the test {test_name(one)}; rename one of them.")
+def _same_name(one: Path, other: Path) -> UsageError:
+    return UsageError(f"{one} and {other} would both be the test {test_name(one)}; rename one of them.")
 
 
 def _remember(workspace: Workspace, word: str) -> str:
@@ -166,7 +166,7 @@ def _remember(workspace: Workspace, word: str) -> str:
     if not path.is_file():
         if path.name == word and files_named(workspace, name):  # without its folder
             return name
-        raise Problem(f"there is no file {word}.")
+        raise UsageError(f"there is no file {word}.")
     for own in own_files(workspace):
         if test_name(own).lower() == name.lower():
             if not own.samefile(path):

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from handout.assignments import key_of
 from handout.manifest import Manifest
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from tools.launcher.command_line import CommandLine, parse
 from tools.launcher.grades_folder import planned_stages, stored_stages
 from tools.launcher.needed_labs import labs_named
@@ -140,7 +140,7 @@ def _course_of(line: CommandLine, grades: Path | None) -> "Course | None":
 
     folder = line.value("FOLDER" if line.row.name == "course" else "--course")
     named = Path(folder) if folder else None
-    with contextlib.suppress(Problem, OSError):
+    with contextlib.suppress(UsageError, OSError):
         if grades is not None and (grades / LINK).exists():
             return course_of(grades, named)
         if named is not None:

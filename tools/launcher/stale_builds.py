@@ -14,7 +14,7 @@ import time
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-from handout.problem import Fault, say
+from handout.usage_error import Fault, say
 
 _ORIGIN = "origin.txt"
 _PARTLY_DELETED = "a part of the last build was deleted"

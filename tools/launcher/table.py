@@ -9,7 +9,7 @@ from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 FRAMEWORK = Path(__file__).resolve().parents[2]
 TABLE = "tools/launcher/commands.ini"
@@ -171,7 +171,7 @@ def read_table(framework: Path) -> Table:
         names = [title.split(".")[1] for title in sections if re.fullmatch(r"commands\.[^.]+", title)]
         return Table({name: _command_of(name, sections) for name in names}, sections["overview"])
     except (configparser.Error, ValueError, KeyError, TypeError) as error:
-        raise Problem(f"{TABLE} is not a valid table of commands: {' '.join(str(error).split())}.") from error
+        raise UsageError(f"{TABLE} is not a valid table of commands: {' '.join(str(error).split())}.") from error
 
 
 class _Parser(configparser.ConfigParser):

@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 from handout.files import write_changed
-from handout.problem import FAILED, exit_on_problem
+from handout.usage_error import FAILED, exit_on_problem
 from tools.launcher.table import FRAMEWORK, STAFF, Argument, Command, read_table
 
 _SOURCE = """#include "command_line/table.h"

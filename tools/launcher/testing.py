@@ -4,7 +4,7 @@
 import os
 from pathlib import Path
 
-from handout.problem import FAILED, say
+from handout.usage_error import FAILED, say
 from tools.launcher.build import BuildFailed
 from tools.launcher.call import Call
 from tools.launcher.own_code import digest_of_code

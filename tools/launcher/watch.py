@@ -8,7 +8,7 @@ import subprocess
 import sys
 
 from handout.manifest import Manifest
-from handout.problem import FAILED, INTERRUPTED, USAGE
+from handout.usage_error import FAILED, INTERRUPTED, USAGE
 from tools.launcher.call import Call
 from tools.launcher.hint import show_task_before_build
 from tools.launcher.keys import Keys

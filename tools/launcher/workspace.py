@@ -47,7 +47,7 @@ class Provided(NamedTuple):
     program: Path | None
 
 
-# Runs a command line somewhere else, or raises a Problem that says where it belongs.
+# Runs a command line somewhere else, or raises a UsageError that says where it belongs.
 Delegate = Callable[["Workspace", CommandLine], NoReturn]
 
 

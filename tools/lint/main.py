@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from handout.machine import COMPILER_BYTES, jobs_that_fit
-from handout.problem import Problem, Progress
+from handout.usage_error import UsageError, Progress
 from tools.launcher.command_line import read_own
 from tools.lint.batches import batches_of, find_suspects
 from tools.lint.clean_results import CleanResults
@@ -98,7 +98,7 @@ def main() -> int:
         jobs = select_jobs(read_tree(root), build, [Path(path) for path in line.values.get("PATH", [])])
         if is_of_changes:
             jobs = only_affected(jobs, root, line.value("--since") or None)
-    except Problem as problem:
+    except UsageError as problem:
         print(f"lab: {problem}", file=sys.stderr)
         return USAGE
     except subprocess.CalledProcessError:

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from handout.manifest import Manifest
 from handout.own_tests import SCENARIO_LABS
-from handout.problem import Problem, say
+from handout.usage_error import UsageError, say
 from tools.launcher import scenarios
 from tools.launcher.assignments import pass_limits_to_tests
 from tools.launcher.browser import open_in_browser
@@ -33,8 +33,8 @@ def play(call: Call) -> None:
         server = Server(session, port, address)
     except OSError as error:
         if error.errno == errno.EADDRNOTAVAIL:
-            raise Problem(f"this machine has no address {address}; --listen names another one.") from error
-        raise Problem(f"--port {port}: {error.strerror}. Without --port, the page takes a free one.") from error
+            raise UsageError(f"this machine has no address {address}; --listen names another one.") from error
+        raise UsageError(f"--port {port}: {error.strerror}. Without --port, the page takes a free one.") from error
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
     with server:
@@ -47,7 +47,7 @@ def play(call: Call) -> None:
 def choose_opening(workspace: Workspace, line: CommandLine) -> Opening:
     labs = _playable(workspace)
     if not labs:
-        raise Problem(f"`./lab play` is for {SCENARIO_LABS}, and you have none of them yet.")
+        raise UsageError(f"`./lab play` is for {SCENARIO_LABS}, and you have none of them yet.")
     seed = line.number("--seed", default=1, least=0, most=2**64 - 1)
     if line.value("WHAT"):
         return _named(workspace, line.value("WHAT"), seed)
@@ -70,11 +70,11 @@ def _named(workspace: Workspace, word: str, seed: int) -> Opening:
     folder, *others = labs_named(workspace, [word])
     if is_test and not others:
         if folder not in labs:
-            raise Problem(f"`./lab play` is for {SCENARIO_LABS}; "
+            raise UsageError(f"`./lab play` is for {SCENARIO_LABS}; "
                           f"`./lab replay {word} --seed {seed} --html run.html` draws this run.")
         return Opening(labs[folder], _stage_of(workspace, labs[folder]), seed, run=TestRun(word, seed))
     names = [path.stem for path in [*scenarios.own_files(workspace), *scenarios.shipped_files(workspace)]]
-    raise Problem(f"there is no scenario {word}{hint_of_nearest(word, names)}. Name a .play file, a test, a lab "
+    raise UsageError(f"there is no scenario {word}{hint_of_nearest(word, names)}. Name a .play file, a test, a lab "
                   f"({' '.join(lab.name for lab in labs.values())}), or one of these: {' '.join(names)}")
 
 
@@ -97,7 +97,7 @@ def _last_failure(workspace: Workspace) -> Opening | None:
     run = TestRun(failure["test"], failure.get("seed", 1), failure["strategy"], failure.get("stop_at", ""))
     try:
         opening = _named(workspace, run.test, run.seed)
-    except Problem:
+    except UsageError:
         say(f"your last failure, {run.test}, cannot be played here, so the page opens a new cluster.")
         return None
     say(f"opening your last failure: {run.test}, seed {run.seed}. `./lab play {opening.stage}` opens a new cluster.")
@@ -124,4 +124,4 @@ def _address(line: CommandLine) -> str:
     try:
         return str(ipaddress.IPv4Address(word))
     except ValueError as error:
-        raise Problem(f"--listen {word}: give an IPv4 address, such as 0.0.0.0.") from error
+        raise UsageError(f"--listen {word}: give an IPv4 address, such as 0.0.0.0.") from error

@@ -6,7 +6,7 @@ import json
 from collections.abc import Mapping
 from pathlib import Path
 
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 _FILES = Path(__file__).parent / "page"
 _SCRIPTS = ("script.js", "flights.js", "ring.js", "stage.js", "branches.js", "storage.js", "actions.js", "news.js",
@@ -25,7 +25,7 @@ def recorded_page(picture: str, back: str) -> str:
     return _extended(picture, {"isLive": False, "back": back})
 
 
-def waiting_page(problem: Problem) -> str:
+def waiting_page(problem: UsageError) -> str:
     """The viewer is part of the test program. So this page stands in until the first build has worked."""
     return _read("waiting.html").replace("{{problem}}", html.escape("\n\n".join(problem.args)))
 

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from handout.machine import plain_locale
-from handout.problem import Fault
+from handout.usage_error import Fault
 from tools.launcher import scenarios
 
 # Seconds. The engine ends an endless loop by itself, much earlier; this limit only keeps the page alive.

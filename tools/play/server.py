@@ -20,7 +20,7 @@ from typing import Any
 from urllib.parse import parse_qs
 
 from handout.own_tests import MOST_SCENARIO_BYTES, SCENARIO_LIMIT
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from tools.launcher.local_server import LOOPBACK, LocalHandler, LocalServer
 from tools.play.session import NameTaken, Session
 
@@ -48,7 +48,7 @@ class _Handler(LocalHandler):
             self._answer(f"{self.command} {route}")
         except NameTaken as problem:
             self._send_problem(HTTPStatus.CONFLICT, *problem.args)
-        except Problem as problem:
+        except UsageError as problem:
             self._send_problem(HTTPStatus.BAD_REQUEST, *problem.args)
         except OSError as error:
             self._send_problem(HTTPStatus.INTERNAL_SERVER_ERROR, f"{error}.")
@@ -80,11 +80,11 @@ class _Handler(LocalHandler):
             self._send_problem(HTTPStatus.NOT_FOUND, "there is no such page.")
 
     def _read_fields(self, **types: Any) -> list[Any]:
-        malformed = Problem(f"the request must be a JSON object with {', '.join(types)}.")
+        malformed = UsageError(f"the request must be a JSON object with {', '.join(types)}.")
         try:
             size = int(self.headers.get("Content-Length", ""))
             if not 0 <= size <= _LARGEST_BODY:
-                raise Problem(f"{SCENARIO_LIMIT}.")
+                raise UsageError(f"{SCENARIO_LIMIT}.")
             body = json.loads(self.rfile.read(size))
             values = [body[name] for name in types]
         except (ValueError, KeyError, TypeError, RecursionError) as error:

@@ -14,7 +14,7 @@ from typing import NamedTuple
 from handout.files import plain_text
 from handout.manifest import Manifest
 from handout.own_tests import MOST_SCENARIO_BYTES, SCENARIO_LIMIT
-from handout.problem import Fault, Problem
+from handout.usage_error import Fault, UsageError
 from tools.launcher import scenarios
 from tools.launcher.build import BuildFailed
 from tools.launcher.call import Call
@@ -45,7 +45,7 @@ class Opening(NamedTuple):
     run: TestRun | None = None
 
 
-class NameTaken(Problem):
+class NameTaken(UsageError):
     """The page asks before it replaces a file."""
 
 
@@ -58,7 +58,7 @@ class Session:
         self._lock = threading.Lock()  # no run may start while the snapshot is replaced
         self._snapshot = call.snapshot.enter_context(Snapshot(call.workspace, call.line, [opening.lab.folder]))
         self._built_code = ""
-        self._built: Engine | Problem = Fault("your code cannot be read.")
+        self._built: Engine | UsageError = Fault("your code cannot be read.")
 
     def build(self) -> None:
         """Shows its progress in the terminal. An error of the compiler waits for the page."""
@@ -69,7 +69,7 @@ class Session:
         opening = self._opening
         try:
             picture = self.replay(f"lab {opening.stage}\n").picture
-        except Problem as problem:
+        except UsageError as problem:
             return waiting_page(problem)
         run = opening.run and opening.run._asdict() | {"seed": str(opening.run.seed)}  # JavaScript rounds large numbers
         return live_page(picture, {"session": self._id, "stage": opening.stage, "run": run,
@@ -78,7 +78,7 @@ class Session:
     def sources(self) -> dict[str, object]:
         """The page runs its scenario again when the code or the file changes."""
         text = None
-        with contextlib.suppress(Problem):  # an editor may replace the file right now
+        with contextlib.suppress(UsageError):  # an editor may replace the file right now
             text = read_scenario(self._opening.file) if self._opening.file else None
         library = [{"name": path.stem, "path": str(path)} for path in self._library()]
         return {"code": self._code(), "file": text, "library": library}
@@ -86,7 +86,7 @@ class Session:
     def scenario(self, path: str) -> dict[str, str]:
         """Returns the present text of a file in the library."""
         if Path(path) not in self._library():
-            raise Problem(f"{Path(path).name} is no longer one of your scenarios.")
+            raise UsageError(f"{Path(path).name} is no longer one of your scenarios.")
         return {"text": read_scenario(Path(path))}
 
     def replay(self, text: str | None, with_variables: bool = False) -> Replay:
@@ -104,7 +104,7 @@ class Session:
         path = Path(os.path.normpath(labs[0].parent / file))
         is_of_lab = any(path.is_relative_to(folder) for folder in labs)
         if not (is_of_lab and path.suffix in _SOURCE_SUFFIXES and os.path.isfile(path)):
-            raise Problem(f"{file} is not one of your sources.")
+            raise UsageError(f"{file} is not one of your sources.")
         lines = plain_text(path.read_bytes()).split("\n")
         first = max(1, line - _LINES_AROUND)
         return {"first": first, "lines": lines[first - 1:max(0, line + _LINES_AROUND)]}
@@ -112,15 +112,15 @@ class Session:
     def save(self, name: str, text: str, may_replace: bool) -> dict[str, object]:
         name = name.strip().removesuffix(".play")
         if not _NAME.fullmatch(name):
-            raise Problem("a name has up to 60 letters, digits, - and _, as in lost-vote.")
+            raise UsageError("a name has up to 60 letters, digits, - and _, as in lost-vote.")
         if scenarios.given_file(self._workspace, scenarios.test_name(Path(name))):
-            raise Problem(f"{name} is the name of a given scenario; choose another, such as my-{name}.")
+            raise UsageError(f"{name} is the name of a given scenario; choose another, such as my-{name}.")
         work = (self._workspace.work or self._workspace.root).resolve()
         # Two files with one name would be one test.
         namesakes = (path for path in scenarios.own_files(self._workspace) if path.stem.lower() == name.lower())
         path = next(namesakes, work / "tests" / self._opening.lab.folder / f"{name}.play").resolve()
         if not path.is_relative_to(work / "tests"):
-            raise Problem(f"{name}.play would be outside your folder tests/, because of a symbolic link.")
+            raise UsageError(f"{name}.play would be outside your folder tests/, because of a symbolic link.")
         if path.exists() and not may_replace:
             raise NameTaken(f"{path.relative_to(work)} exists.")
         saved = self._with_needed_seed(text)
@@ -136,7 +136,7 @@ class Session:
         if _HAS_SEED.search(text):
             return text
         seed, strategy = self._opening.seed, self._opening.strategy
-        with self._lock, contextlib.suppress(Problem):  # the steps are saved even if the code does not compile
+        with self._lock, contextlib.suppress(UsageError):  # the steps are saved even if the code does not compile
             if self._engine().always_passes(text, [(seed, strategy), *((it, "mix") for it in _TRIED_SEEDS)]):
                 return text
         line = f"seed {seed}" if strategy == "mix" else f"seed {seed} strategy {strategy}"
@@ -150,7 +150,7 @@ class Session:
     def _engine(self) -> Engine:
         """Builds the present code. The caller holds the lock for as long as it uses the engine."""
         self._build_if_changed()
-        if isinstance(self._built, Problem):
+        if isinstance(self._built, UsageError):
             raise Fault(*self._built.args)
         return self._built
 
@@ -180,9 +180,9 @@ def read_scenario(path: Path) -> str:
         with open(path, "rb") as file:
             data = file.read(MOST_SCENARIO_BYTES + 1)
     except OSError as error:
-        raise Problem(f"{path}: {error.strerror}.") from error
+        raise UsageError(f"{path}: {error.strerror}.") from error
     if len(data) > MOST_SCENARIO_BYTES:
-        raise Problem(f"{path} is too large: {SCENARIO_LIMIT}.")
+        raise UsageError(f"{path} is too large: {SCENARIO_LIMIT}.")
     return plain_text(data)
 
 

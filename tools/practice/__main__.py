@@ -9,7 +9,7 @@ from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of
 from handout.machine import COMPILER_BYTES, jobs_that_fit
 from handout.output_folder import OutputFolder
 from handout.private import make_private_folder
-from handout.problem import FAULT, Misuse, Problem, exit_on_problem, say
+from handout.usage_error import FAULT, Misuse, UsageError, exit_on_problem, say
 from tools.launcher.command_line import CommandLine, read_own
 from tools.launcher.practice import open_page_of
 from tools.practice.interview import interview
@@ -30,7 +30,7 @@ def read_line(words: list[str]) -> CommandLine:
 def lab_named(stage: str) -> Lab:
     try:
         return lab_of(stage, load_labs())
-    except Problem as problem:
+    except UsageError as problem:
         raise Misuse(*problem.args) from problem
 
 

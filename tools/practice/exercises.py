@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from handout.labs import Lab
-from handout.problem import Progress
+from handout.usage_error import Progress
 from tools.practice.answers import first_difference, offence_in, other_signs, same_action
 from tools.practice.events import Censor, Event, without_repeats
 from tools.practice.material import (Bug, bugs_of, clear_rules, draw, notes_of, sentence_of, shuffled, stages_through,

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from handout.labs import Lab, load_labs
 from handout.output_folder import OutputFolder
-from handout.problem import Misuse, Progress, say
+from handout.usage_error import Misuse, Progress, say
 from tools.practice.material import notes_of
 from tools.practice.moments import moments_of
 from tools.practice.programs import NoBuild, Programs

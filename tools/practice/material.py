@@ -10,7 +10,7 @@ from typing import TypeVar
 
 from grading.known_bugs.edits import FIRST_LINE
 from handout.labs import Lab
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from handout.rules import Rule, load_tables
 
 T = TypeVar("T")
@@ -71,7 +71,7 @@ def notes_of(lab: Lab) -> Notes:
     try:
         return Notes(**json.loads(path.read_bytes())) if path.exists() else Notes()
     except (ValueError, TypeError) as error:
-        raise Problem(f"{path} cannot be read: {error}.") from error
+        raise UsageError(f"{path} cannot be read: {error}.") from error
 
 
 def bugs_of(lab: Lab, stage: str) -> list[Bug]:

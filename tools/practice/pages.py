@@ -10,7 +10,7 @@ from pathlib import Path
 
 from handout.files import write_whole
 from handout.labs import Lab, lab_of, load_labs, stages_of
-from handout.problem import say
+from handout.usage_error import say
 from tools.practice.exercises import Search
 from tools.practice.programs import Json, build_of
 from tools.practice.recording import DATA

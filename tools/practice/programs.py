@@ -14,7 +14,7 @@ from typing import Any
 
 from handout.files import read_text
 from handout.labs import Lab
-from handout.problem import Problem, run_with_progress
+from handout.usage_error import UsageError, run_with_progress
 from tools.launcher.stale_builds import compiler_of_package
 from tools.practice.recording import Recording
 
@@ -38,7 +38,7 @@ class Tester:
         done = subprocess.run([self.program, *words, *self.arguments], capture_output=True, check=False,
                               input="".join(json.dumps(line) + "\n" for line in lines).encode())
         if done.returncode != 0:
-            raise Problem(f"{self.program} has failed: {done.stderr.decode(errors='replace').strip()[-300:]}")
+            raise UsageError(f"{self.program} has failed: {done.stderr.decode(errors='replace').strip()[-300:]}")
         return [json.loads(line.decode(errors="replace")) for line in done.stdout.splitlines()]
 
     def run(self, jobs: Iterable[tuple[str, int]]) -> list[Json]:
@@ -87,7 +87,7 @@ class Programs:
         done = subprocess.run([self._staff, "mutants", "--build-only", name], env=self._environment, cwd=self.lab.root,
                               capture_output=True, text=True, check=False)
         if done.returncode != 0:
-            raise Problem(f"the known bug {name} cannot be built; ./lab mutants {name} --quick shows why.")
+            raise UsageError(f"the known bug {name} cannot be built; ./lab mutants {name} --quick shows why.")
         return self._loaded(done.stdout.splitlines()[-1])
 
     @contextmanager
@@ -103,7 +103,7 @@ class Programs:
             code = lender.wait()
             said.seek(0)
             before, _, complaint = said.read().decode(errors="replace").strip().partition("lab: ")  # it follows the progress
-            raise (NoBuild if code == 1 else Problem)(complaint or before)
+            raise (NoBuild if code == 1 else UsageError)(complaint or before)
 
     def _loaded(self, library: str) -> Tester:
         return Tester(str(self.build / "grading" / f"{self.lab.folder}_tests_loaded"), ["--server", library])
@@ -112,7 +112,7 @@ class Programs:
         code, output = run_with_progress(f"building the programs of lab {self.lab.name}",
                                          ["flock", self.build.parent / f".lock-{self.build.name}", *command], self.lab.root)
         if code != 0:
-            raise Problem(f"the programs of lab {self.lab.name} cannot be built:\n{output[-2000:]}")
+            raise UsageError(f"the programs of lab {self.lab.name} cannot be built:\n{output[-2000:]}")
 
 
 def build_of(root: Path) -> Path:

@@ -19,7 +19,7 @@ from handout.cxx import declarations_of, tokens_of
 from handout.files import CXX_SUFFIXES, Files, read_text, write_files
 from handout.labs import Lab, load_labs
 from handout.output_folder import OutputFolder
-from handout.problem import Misuse, Problem, Progress, say
+from handout.usage_error import Misuse, UsageError, Progress, say
 from handout.release import solution_with_readme
 from tools.practice.material import Bug, bugs_of, draw, shuffled
 from tools.practice.programs import NoBuild, Programs
@@ -51,7 +51,7 @@ class Workshop:
         self._own = {path: text for path, text in self._solution.items() if lab.is_solution(path)}
         self._formatter = shutil.which("clang-format-14") or shutil.which("clang-format") or ""
         if not self._formatter:
-            raise Problem("./lab repair needs clang-format, so that formatting does not reveal the bug: apt-get install clang-format.")
+            raise UsageError("./lab repair needs clang-format, so that formatting does not reveal the bug: apt-get install clang-format.")
         self._plain: dict[tuple[str, str], str] = {}
         self._usual: dict[str, set[str]] = {}  # the warnings of each source without a bug
 

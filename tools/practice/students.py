@@ -7,7 +7,7 @@ import re
 from dataclasses import dataclass
 from pathlib import Path
 
-from handout.problem import Misuse
+from handout.usage_error import Misuse
 from tools.launcher.grades_folder import CLASS_SCHEMAS, homes_in, read_class
 
 

@@ -19,7 +19,7 @@ from handout.course.site import locked_folder, make_site
 from handout.course.tests import Test
 from handout.files import SOURCE_SUFFIXES, Files, read_text, write_changed
 from handout.labs import Lab
-from handout.problem import FAILED, Problem, counted, say
+from handout.usage_error import FAILED, UsageError, counted, say
 from tools.launcher.call import Call
 
 _MOST_SEEDS = 10_000
@@ -65,14 +65,14 @@ def _chosen_tests(course: Course, words: list[str]) -> list[Test]:
     ours = [stage for lab in course.labs if lab not in course.own_labs for stage in lab.stages]
     tests = [test for test in course.tests if test.path in course.files and test.stage in ours]
     if not tests:
-        raise Problem("the course has no test of its own for one of our labs, so there is nothing to try.")
+        raise UsageError("the course has no test of its own for one of our labs, so there is nothing to try.")
 
     def is_named(test: Test, word: str) -> bool:
         return word.lower() in (test.name.lower(), test.name.partition(".")[2].lower(), test.stage.lower())
 
     for word in words:
         if not any(is_named(test, word) for test in tests):
-            raise Problem(f"the course has no test {word}; the nearest is {nearest(word, [it.name for it in tests])}.")
+            raise UsageError(f"the course has no test {word}; the nearest is {nearest(word, [it.name for it in tests])}.")
     return [test for test in tests if not words or any(is_named(test, word) for word in words)]
 
 
@@ -98,7 +98,7 @@ def _build(course: Course, labs: list[Lab], designs: list[Design]) -> Path:
     build = Path(os.environ["RAFTLAB_BUILD"])
     archives = Archives.of_build(build)
     if archives is None:
-        raise Problem("--fair needs the usual build, so leave out --preset.")
+        raise UsageError("--fair needs the usual build, so leave out --preset.")
     folders = [lab.folder for lab in labs]
     tree = make_site(course, build, folders, with_programs=False).root
     variants = [design for design in designs if design.files]

@@ -15,7 +15,7 @@ from handout.course.model import KEY
 from handout.files import Files, read_text, write_files, write_whole
 from handout.labs import lab_of, load_labs
 from handout.private import make_private_folder
-from handout.problem import COMMAND, Problem
+from handout.usage_error import COMMAND, UsageError
 from tools.launcher.call import Call
 from tools.publish.syllabus import Planned, plan_of
 
@@ -32,7 +32,7 @@ def write_course(call: Call) -> None:
     first_day = _date_of(line.value("--first-day")) if "--first-day" in line.values else None
     zone = _zone_of(line.value("--time-zone")) if "--time-zone" in line.values else _zone_of_machine()
     if os.path.lexists(folder) and (not folder.is_dir() or any(folder.glob("[!.]*"))):
-        raise Problem(f"{folder} exists already and is not an empty folder; name a new one.")
+        raise UsageError(f"{folder} exists already and is not an empty folder; name a new one.")
     files = files_of_plan(plan, first_day, zone)
     make_private_folder(folder)
     write_files(folder, files)
@@ -76,7 +76,7 @@ def _entry_of(assignment: Planned, first_day: date | None) -> str:
 
 
 def _date_of(word: str) -> date:
-    mistake = Problem(f"--first-day {word}: write the year, the month and the day, as in 2027-09-06.")
+    mistake = UsageError(f"--first-day {word}: write the year, the month and the day, as in 2027-09-06.")
     try:
         day = date.fromisoformat(word)
     except ValueError as error:
@@ -89,7 +89,7 @@ def _date_of(word: str) -> date:
 def _zone_of(word: str) -> str:
     known = available_timezones() or {"UTC"}
     if word not in known:
-        raise Problem(f"--time-zone {word}: there is no such zone; the nearest is {nearest(word, known)}.")
+        raise UsageError(f"--time-zone {word}: there is no such zone; the nearest is {nearest(word, known)}.")
     return word
 
 

@@ -7,7 +7,7 @@ from typing import NamedTuple
 from handout.course.entries import Mistake
 from handout.course.load import check_stage_order
 from handout.labs import load_labs
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 
 class Effort(NamedTuple):
@@ -31,7 +31,7 @@ def plan_of(typed: str | None, weeks: int | None) -> list[Planned]:
     """`typed` lists the assignments, as in 2A,2B+2C. Without `weeks`, each stage takes its usual time."""
     if typed is None:
         if weeks not in (None, *_PLANS):
-            raise Problem(f"--weeks {weeks}: our plans have {' or '.join(map(str, _PLANS))} weeks. "
+            raise UsageError(f"--weeks {weeks}: our plans have {' or '.join(map(str, _PLANS))} weeks. "
                           "For another length, also give --assignments.")
         typed = _PLANS[weeks or min(_PLANS)]
     assignments = _assignments_in(typed)
@@ -39,7 +39,7 @@ def plan_of(typed: str | None, weeks: int | None) -> list[Planned]:
     lengths = [sum(efforts[stage].weeks for stage in stages) for stages in assignments]
     if weeks is not None:
         if weeks < len(assignments):
-            raise Problem(f"--weeks {weeks} is too short for {len(assignments)} assignments of at least a week each.")
+            raise UsageError(f"--weeks {weeks} is too short for {len(assignments)} assignments of at least a week each.")
         lengths = _divided(weeks, lengths)
     shares = dict(zip(efforts, _divided(100, [effort.weight for effort in efforts.values()])))
     return [Planned({stage: shares[stage] for stage in stages}, last_week)
@@ -57,7 +57,7 @@ def _assignments_in(typed: str) -> list[list[str]]:
                 raise Mistake(f"{stage} appears twice, but a stage can be in only one assignment.")
         check_stage_order(stages, load_labs(), "the list")
     except Mistake as mistake:
-        raise Problem(f"--assignments: {mistake.sentence}") from mistake
+        raise UsageError(f"--assignments: {mistake.sentence}") from mistake
     return assignments
 
 

@@ -14,7 +14,7 @@ from handout.chapter import renderer  # noqa: E402
 from handout.course.published import PUBLISHED  # noqa: E402
 from handout.course.students_build import try_limits, try_published  # noqa: E402
 from handout.labs import ROOT, load_labs, stages_of  # noqa: E402
-from handout.problem import FAILED, FAULT, USAGE, Fault, Problem, Progress, exit_on_problem, say  # noqa: E402
+from handout.usage_error import FAILED, FAULT, USAGE, Fault, UsageError, Progress, exit_on_problem, say  # noqa: E402
 from handout.site.exercises import add_exercises  # noqa: E402
 from handout.site.folder import COURSE, STAFF, STAGE, Audience, SiteFolder  # noqa: E402
 from handout.site.generator import generate  # noqa: E402
@@ -31,13 +31,13 @@ from tools.publish.recordings import add_recordings  # noqa: E402
 
 def check_options(line: CommandLine) -> None:
     if len(given := [option for option in (COURSE, STAGE, STAFF) if option in line.values]) > 1:
-        raise Problem(f"{given[0]} and {given[1]} both select the audience; give only one of them.")
+        raise UsageError(f"{given[0]} and {given[1]} both select the audience; give only one of them.")
     if "--skeleton" not in line.values:
         return
     if line.value("--skeleton") not in ("guided", "bare"):
-        raise Problem(f"--skeleton {line.value('--skeleton')}: choose guided or bare.")
+        raise UsageError(f"--skeleton {line.value('--skeleton')}: choose guided or bare.")
     if not line.value("--stage"):
-        raise Problem("--skeleton needs --stage; a course names its skeleton in course.toml.")
+        raise UsageError("--skeleton needs --stage; a course names its skeleton in course.toml.")
 
 
 def check_renderer() -> None:
@@ -59,7 +59,7 @@ def choose_audience(line: CommandLine, out: SiteFolder) -> Audience:
     elif line.path("--course"):
         audience = Audience(COURSE)
     elif earlier.option == COURSE:  # the site is public, so it does not store the place of the course
-        raise Problem(f"{out.folder} has a site for students, and a folder keeps its audience; "
+        raise UsageError(f"{out.folder} has a site for students, and a folder keeps its audience; "
                       "give --course or --stage as before, or name a new folder with --out.")
     else:
         audience = earlier
@@ -94,7 +94,7 @@ def write_site(site: Site, out: SiteFolder, audience: Audience, workspace: Works
         add_exercises(site, pages_of(ROOT, site.stages))
     site.remove_markers_and_dead_links()
     if site.is_for_students and (secrets := list(secrets_in(site))):
-        raise Problem(*secrets, "no site was written: fix the problems above.")
+        raise UsageError(*secrets, "no site was written: fix the problems above.")
     if site.course:
         try_published(site.course, site.published, may_build=build is not None)
     with tempfile.TemporaryDirectory() as work, Progress("writing the pages with MkDocs"):

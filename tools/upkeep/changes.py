@@ -5,7 +5,7 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 
 @dataclass(frozen=True)
@@ -18,12 +18,12 @@ class Changes:
 def changes_of(root: Path, since: str | None) -> Changes:
     """Without `since`, the changes are all that the branch's upstream lacks, or else all that is not committed."""
     if not _succeeds(root, "rev-parse", "--verify", "HEAD"):
-        raise Problem(f"only git knows the changed files, and {root} is not a repository with a commit.")
+        raise UsageError(f"only git knows the changed files, and {root} is not a repository with a commit.")
     if since is None:
         has_upstream = _succeeds(root, "rev-parse", "--verify", "@{upstream}")
         since = _git(root, "rev-parse", "--abbrev-ref", "@{upstream}").strip() if has_upstream else "HEAD"
     if not _succeeds(root, "merge-base", "--end-of-options", since, "HEAD"):
-        raise Problem(f"--since needs a commit of this repository, and {since!r} is none.")
+        raise UsageError(f"--since needs a commit of this repository, and {since!r} is none.")
     base = _git(root, "merge-base", "--end-of-options", since, "HEAD").strip()
     # A rename counts as a deleted and a new file, because other files may still use the old path.
     edited = _paths(root, "diff", "--name-only", "--no-renames", "--relative", base)

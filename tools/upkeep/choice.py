@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from handout.labs import load_labs
-from handout.problem import FAULT, INTERRUPTED, USAGE, Fault, Problem, say
+from handout.usage_error import FAULT, INTERRUPTED, USAGE, Fault, UsageError, say
 from tools.launcher.workspace import open_tree
 from tools.upkeep.changes import Changes, changes_of, files_of
 from tools.upkeep.checks import Check, matches, read_checks
@@ -75,7 +75,7 @@ def _select(root: Path, build: Path, since: str | None, only_cheap: bool, only_l
         return
     groups, everyday = _selection(root, build, changes)
     if only_cheap and not cheap_tier(groups):
-        raise Problem("none of the affected checks is known to be cheap; use --changed, which records their costs.")
+        raise UsageError("none of the affected checks is known to be cheap; use --changed, which records their costs.")
     lines = [f"Changed since {changes.since}: {_some(changes.files)}.", *describe(groups, everyday, only_cheap)]
     programs = {check.programs[0] for group in groups for check in group.checks if check.is_program}
     if missing := [program for program in programs if not program.exists()]:
@@ -105,7 +105,7 @@ def main() -> int:
     arguments = parser.parse_args()
     try:
         _select(arguments.root.resolve(), arguments.build.resolve(), arguments.since, arguments.cheap, arguments.list)
-    except Problem as problem:
+    except UsageError as problem:
         print(problem, file=sys.stderr)
         return FAULT if isinstance(problem, Fault) else USAGE
     except KeyboardInterrupt:

@@ -14,7 +14,7 @@ from handout.manual.costs import costs_file
 from handout.manual.failures import Failures
 from handout.manual.finished import Finished, update_costs
 from handout.manual.runs import COMMAND, MARKED, RUN_KINDS
-from handout.problem import FAILED, Problem, say
+from handout.usage_error import FAILED, UsageError, say
 from tools.launcher.call import Call
 from tools.launcher.environment import check_needs_of_a_run
 from tools.upkeep.changes import Changes, changes_of, files_of
@@ -32,7 +32,7 @@ def generate(call: Call) -> int:
     """
     root = call.workspace.root
     if call.workspace.preset != "release":
-        raise Problem("the generated files come from the release build; leave out --preset.")
+        raise UsageError("the generated files come from the release build; leave out --preset.")
     changes = changes_of(root, call.line.value("--since") or None)
     # This takes seconds and the build takes minutes, which is why commands.ini has no targets for this command.
     if not _succeeds(root, sys.executable, "-Bm", "grading.known_bugs", "check"):

@@ -26,7 +26,7 @@ from semesters import Semester  # noqa: E402
 from submissions import Downloads, Solutions  # noqa: E402
 
 from handout.labs import ROOT  # noqa: E402
-from handout.problem import USAGE, Problem, exit_on_problem  # noqa: E402
+from handout.usage_error import USAGE, UsageError, exit_on_problem  # noqa: E402
 
 _SEEDS_PER_COURSE = 4  # a course must be compiled, so it costs much more than a semester
 
@@ -61,7 +61,7 @@ def compare(case: Case, earlier: Release, later: Release, work: Path) -> list[Di
     folder.rename(kept / "later")
     count = sum(len(output.values) for output in old.values())
     if count == 0:
-        raise Problem(f"{earlier.title} refused all of {case.name}, so there is nothing to compare; see {kept}.")
+        raise UsageError(f"{earlier.title} refused all of {case.name}, so there is nothing to compare; see {kept}.")
     refused = sum(output.code != 0 and new[name].code != 0 for name, output in old.items())
     print(f"{case.name}: {len(old)} outputs ({refused} refused by both), {count} values, {len(found)} differences",
           flush=True)
@@ -90,7 +90,7 @@ def main() -> int:
     options = parser.parse_args()
     cases = [case for case in all_cases(options.seeds) if fnmatch.fnmatch(case.name, options.only)]
     if not cases:
-        raise Problem(f"no case is called {options.only} with --seeds {options.seeds}.")
+        raise UsageError(f"no case is called {options.only} with --seeds {options.seeds}.")
     launchers = find_launcher(options.earlier), find_launcher(options.later)
     work = Path(tempfile.mkdtemp(prefix="raftlab-comparison-"))
     work.chmod(0o755)  # for the sandbox's user

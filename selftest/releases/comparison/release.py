@@ -8,7 +8,7 @@ import subprocess
 from pathlib import Path
 
 from handout.labs import ROOT
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 Version = tuple[int, ...]
 
@@ -26,7 +26,7 @@ def find_launcher(name: str) -> Path:
             return path.absolute()
     commit = commit_named(name)
     if not commit:
-        raise Problem(f"{name} is neither a checkout, an installed Raftlab, nor a commit of this clone. "
+        raise UsageError(f"{name} is neither a checkout, an installed Raftlab, nor a commit of this clone. "
                       "A shallow clone needs `git fetch --unshallow`.")
     checkout = ROOT / "build/releases" / commit[:12]
     if not checkout.exists():
@@ -47,7 +47,7 @@ class Release:
         self.title = subprocess.check_output([launcher, "--version"], env=self._environment, text=True).strip()
         number = re.search(r"(\d+)\.(\d+)\.(\d+)", self.title)
         if not number:
-            raise Problem(f"{launcher} --version prints no version of Raftlab.")
+            raise UsageError(f"{launcher} --version prints no version of Raftlab.")
         self.version: Version = tuple(map(int, number.groups()))
 
     def run(self, folder: Path, *words: str) -> int:
@@ -60,4 +60,4 @@ class Release:
     def require(self, folder: Path, *words: str) -> None:
         """Runs a command that prepares a case. If it failed in both releases, they would agree about nothing."""
         if code := self.run(folder, *words):
-            raise Problem(f"{self.title}: `{shlex.join(words)}` exited with {code}; see {folder / 'log.txt'}.")
+            raise UsageError(f"{self.title}: `{shlex.join(words)}` exited with {code}; see {folder / 'log.txt'}.")

@@ -87,7 +87,7 @@ if __name__ == "__main__":
             sys.exit(_FAULT)
     except (Exception, KeyboardInterrupt):
         sys.path[0] = _CLONE
-        from handout.problem import exit_on_fault
+        from handout.usage_error import exit_on_fault
 
         with exit_on_fault():
             raise

@@ -8,7 +8,7 @@ import subprocess
 from pathlib import Path
 
 from handout.files import read_text, write_changed
-from handout.problem import Fault
+from handout.usage_error import Fault
 from tools.launcher.build import BuildFailed
 from tools.launcher.call import Call
 from tools.launcher.locks import hold

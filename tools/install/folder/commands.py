@@ -7,7 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from handout.problem import Problem, say
+from handout.usage_error import UsageError, say
 from tools.install.folder import growth
 from tools.install.folder.course_source import Followed, fetch, stored_in
 from tools.install.folder.record import CLONE
@@ -22,7 +22,7 @@ _LOWEST_PRIORITY = 19
 def start(call: Call) -> None:
     stage, skeleton = call.line.value("STAGE"), call.line.value("--skeleton")
     if "--skeleton" in call.line.values and skeleton not in ("guided", "bare"):
-        raise Problem(f"--skeleton {skeleton}: choose guided or bare.")
+        raise UsageError(f"--skeleton {skeleton}: choose guided or bare.")
     if not stage:
         growth.list_stages(_course_of(call))
         return
@@ -32,7 +32,7 @@ def start(call: Call) -> None:
     folder = Path(call.line.value("FOLDER") or f"my-{stage}")
     takes_ours = "--our-solutions" in call.line.values
     if takes_ours and "--from" in call.line.values:
-        raise Problem("--from and --our-solutions both supply the earlier stages, so give only one of them.")
+        raise UsageError("--from and --our-solutions both supply the earlier stages, so give only one of them.")
     _make_resumable()
     growth.start(call.workspace, stage, folder, skeleton or None, followed, earlier, takes_ours)
     if CLONE and all(stream.isatty() for stream in (sys.stdin, sys.stdout, sys.stderr)):

@@ -11,7 +11,7 @@ from pathlib import Path
 from handout.course.top_files import TOP, top_files_in
 from handout.editable import remove_unedited, replace_unedited
 from handout.files import sha256_of, write_files
-from handout.problem import Problem, say
+from handout.usage_error import UsageError, say
 from handout.records import RELATIVE_PATH, has_shape, read_json
 from tools.install.folder.git import add_new_files
 from tools.install.folder.labs import course_in
@@ -43,5 +43,5 @@ def _received_in(folder: Path) -> dict[str, str]:
     if fields["schema"] == _SCHEMA and has_shape(fields, {"sums": {RELATIVE_PATH: str}}):
         return dict(fields["sums"])
     if fields["schema"] != _SCHEMA and re.fullmatch(r"raftlab-course-files-\d+", fields["schema"]):
-        raise Problem(f"{path} is from a later version of Raftlab; install that version.")
-    raise Problem(f"{path} is damaged; restore it with git or delete it, and rerun the command.")
+        raise UsageError(f"{path} is from a later version of Raftlab; install that version.")
+    raise UsageError(f"{path} is damaged; restore it with git or delete it, and rerun the command.")

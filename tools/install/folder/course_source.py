@@ -13,7 +13,7 @@ from handout.course.published import MOST_BYTES, PUBLISHED, LaterFormat, Publish
 from handout.course.tests import declared_tests
 from handout.cut import skeleton_of
 from handout.files import Files, plain_text, sha256_of, write_files, write_whole
-from handout.problem import Problem, say
+from handout.usage_error import UsageError, say
 from tools.install.folder.labs import PublishedLab, labs_of, sources_in_stage
 from tools.install.folder.record import RAFTLAB, Record
 
@@ -71,7 +71,7 @@ def old_and_new(folder: Path, record: Record, named: Followed | None) -> tuple[F
         old, damage = stored_in(folder), None
     except LaterFormat:
         raise
-    except Problem as problem:  # a new copy repairs it
+    except UsageError as problem:  # a new copy repairs it
         old, damage = None, problem
     source = old.source if old else source
     if named:
@@ -81,7 +81,7 @@ def old_and_new(folder: Path, record: Record, named: Followed | None) -> tuple[F
         return old, named._replace(source=source) if is_own_copy else named
     new = _fetch_again(source, record, old) if source else None
     if damage and not new:
-        raise Problem(f"{damage.args[0]} `{RAFTLAB} upgrade --course FILE` replaces it.")
+        raise UsageError(f"{damage.args[0]} `{RAFTLAB} upgrade --course FILE` replaces it.")
     return old, new or old
 
 
@@ -94,7 +94,7 @@ def taking(folder: Path, new: Followed | None) -> Iterator[None]:
     write_course(folder, changed)
     try:
         yield
-    except Problem:
+    except UsageError:
         for path in changed:
             if (data := before[path]) is None:
                 (folder / path).unlink()
@@ -115,7 +115,7 @@ def _has_text(source: str, text: str) -> bool:
     """After an interruption, the folder may have the new text of its source, but still the digest of the old one."""
     try:
         return os.path.isfile(source) and read_published(Path(source)).text == text
-    except Problem:
+    except UsageError:
         return False
 
 
@@ -124,8 +124,8 @@ def _fetch_again(source: str, record: Record, old: Followed | None) -> Followed 
         new = fetch(source)
         _refuse_older(new, old)
         if record.stage not in new.course.stages:
-            raise Problem(f"{source} does not have your stage {record.stage}, so it may be another course.")
-    except Problem as problem:
+            raise UsageError(f"{source} does not have your stage {record.stage}, so it may be another course.")
+    except UsageError as problem:
         say(f"{problem.args[0]} Continuing with this folder's copy of the course, which may be outdated.")
         return None
     return new
@@ -134,7 +134,7 @@ def _fetch_again(source: str, record: Record, old: Followed | None) -> Followed 
 def _refuse_older(new: Followed, old: Followed | None) -> None:
     """A web cache may serve an earlier file after a later one."""
     if old and new.course.time < old.course.time:
-        raise Problem(f"{new.source or 'that file'} is older than this folder's {PUBLISHED}; "
+        raise UsageError(f"{new.source or 'that file'} is older than this folder's {PUBLISHED}; "
                       "to use it anyway, copy it over that file.")
 
 
@@ -151,4 +151,4 @@ def _source_of(folder: Path) -> tuple[str, str]:
             raise ValueError(path)
         return str(fields["source"]), str(fields["sha256"])
     except (ValueError, KeyError, TypeError, AttributeError, RecursionError) as error:
-        raise Problem(f"{path} is damaged: delete it, and name your course again with --course.") from error
+        raise UsageError(f"{path} is damaged: delete it, and name your course again with --course.") from error

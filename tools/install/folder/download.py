@@ -11,7 +11,7 @@ from typing import IO, NoReturn
 
 from handout.assignments import printable
 from handout.course.published import LOGIN_HINT
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 _LOOPBACK = "127.0.0.1"
 _MOST_SILENCE = 10  # seconds
@@ -19,7 +19,7 @@ _MOST_SECONDS = 120  # for the whole file
 
 
 def download(address: str, most_bytes: int) -> bytes:
-    """Returns at most one byte more than `most_bytes`. Raises a Problem with the cause."""
+    """Returns at most one byte more than `most_bytes`. Raises a UsageError with the cause."""
     has_proxy = _check_address(address) != _LOOPBACK
     opener = urllib.request.build_opener(_Redirects, urllib.request.ProxyHandler(None if has_proxy else {}))
     request = urllib.request.Request(urllib.parse.quote(address, safe="%/:?#[]@!$&'()*+,;="),
@@ -36,11 +36,11 @@ def download(address: str, most_bytes: int) -> bytes:
     except urllib.error.HTTPError as error:
         # A login that needs a cookie ends as a loop of redirects.
         hint = f" {LOGIN_HINT}" if error.code in (302, 303, 401, 403) else ""
-        raise Problem(f"cannot fetch {address}: the server returned status {error.code}.{hint}") from error
+        raise UsageError(f"cannot fetch {address}: the server returned status {error.code}.{hint}") from error
     except (OSError, ValueError, http.client.HTTPException) as error:
         cause = error.reason if isinstance(error, urllib.error.URLError) else error
         why = getattr(cause, "strerror", None) or str(cause)
-        raise Problem(f"cannot fetch {address}: {printable(why[:200]).rstrip('.')}.") from error
+        raise UsageError(f"cannot fetch {address}: {printable(why[:200]).rstrip('.')}.") from error
     finally:
         signal.alarm(0)
         signal.signal(signal.SIGALRM, before)
@@ -52,12 +52,12 @@ def _check_address(address: str) -> str:
     try:
         parts = urllib.parse.urlsplit(address)
     except ValueError as error:
-        raise Problem(f"{shown} is not a valid URL.") from error
+        raise UsageError(f"{shown} is not a valid URL.") from error
     if parts.username is not None:
-        raise Problem("a course's address cannot contain a user name or a password; download the file instead.")
+        raise UsageError("a course's address cannot contain a user name or a password; download the file instead.")
     is_safe = parts.scheme == "https" or (parts.scheme == "http" and parts.hostname == _LOOPBACK)
     if not is_safe or not parts.hostname or not address.isprintable():
-        raise Problem(f"{shown} is not an https address; course files require an encrypted connection.")
+        raise UsageError(f"{shown} is not an https address; course files require an encrypted connection.")
     return parts.hostname
 
 

@@ -9,7 +9,7 @@ from handout.labs import Lab, lab_of, load_labs
 from handout.own_files import files_below
 from handout.own_tests import OwnTests
 from handout.pieces import digests_of
-from handout.problem import Problem, say
+from handout.usage_error import UsageError, say
 from handout.step_solution import untagged_solution_of
 from handout.update import RECEIPT, Receipt
 from tools.install.folder.record import RAFTLAB_OUTSIDE, RECORD, Record, check_version, read_record
@@ -34,7 +34,7 @@ def take_ours(lab: Lab, stage: str, record: Record) -> Files:
               for below in labs_below(lab, stage, load_labs())]
     solved += lab.stages[:lab.stages.index(stage)][-1:]
     if not solved:
-        raise Problem(f"{stage} builds on no other stage, so leave out --our-solutions.")
+        raise UsageError(f"{stage} builds on no other stage, so leave out --our-solutions.")
     labs = our_labs()
     files: Files = {}
     reused = [last for last in REUSED.get(stage, []) if last not in solved]
@@ -53,7 +53,7 @@ def take_ours(lab: Lab, stage: str, record: Record) -> Files:
 def take_over(earlier: Path, lab: Lab, stage: str, record: Record, labs: list[Lab]) -> Files:
     """Returns the files of the needed labs in another folder, and notes their stages in the record."""
     if not earlier.is_dir():
-        raise Problem(f"--from {earlier} is not a folder. If it is an archive, unpack it first.")
+        raise UsageError(f"--from {earlier} is not a folder. If it is an archive, unpack it first.")
     is_checkout = (earlier / "handout/skeletons").is_dir()  # its solution of the lab itself would spoil the task
     wanted = [each for each in [*labs_below(lab, stage, labs), lab]
               if each.folder not in record.labs and not (is_checkout and each == lab)]

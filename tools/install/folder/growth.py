@@ -29,7 +29,7 @@ from handout.course.top_files import top_files_in
 from handout.cut import skeleton_of
 from handout.files import Files, read_text, write_files
 from handout.labs import Lab, lab_of, load_labs, stages_of
-from handout.problem import Problem, fitted, say
+from handout.usage_error import UsageError, fitted, say
 from handout.update import Plan, Receipt, merge_skeletons
 from tools.launcher.own_code import digest_of_code, read_code, with_labs_below
 from tools.launcher.progress import PROGRESS, remember_new_stage
@@ -60,14 +60,14 @@ def list_stages(followed: Followed | None) -> None:
 def start(workspace: Workspace, stage: str, folder: Path, skeleton: str | None, followed: Followed | None,
           earlier: Path | None, takes_ours: bool) -> None:
     if (folder / RECORD).exists():
-        raise Problem(f"{folder} is already a Raftlab folder. There, `{RAFTLAB} next` adds the next stage.")
+        raise UsageError(f"{folder} is already a Raftlab folder. There, `{RAFTLAB} next` adds the next stage.")
     course = followed.course if followed else None
     lab = _lab_of(stage, course)
     if course and skeleton and skeleton != course.skeleton:
-        raise Problem(f"your course uses the {course.skeleton} skeleton, so leave out --skeleton.")
+        raise UsageError(f"your course uses the {course.skeleton} skeleton, so leave out --skeleton.")
     record = Record(installed_version(), stage, skeleton or (course.skeleton if course else "guided"))
     if takes_ours and (course or stored_in(folder)):
-        raise Problem(IN_A_COURSE)
+        raise UsageError(IN_A_COURSE)
     files = take_ours(lab, stage, record) if takes_ours else {}
     files |= take_over(earlier, lab, stage, record, labs_of(course)) if earlier else {}
     _check_labs_below(lab, stage, record, f"{RAFTLAB_OUTSIDE} start {stage} {shlex.quote(str(folder))}", course)
@@ -101,7 +101,7 @@ def add_next(workspace: Workspace, folder: Path, stage: str | None, named: Follo
             _tell(f"{note} You can still type that afterwards.")
         stage = stage_named(stage, course, record) if stage else _stage_after(record.stage, course)
         if stage is None and not (news and earlier is None):
-            raise Problem(_no_next_stage(record.stage, new))
+            raise UsageError(_no_next_stage(record.stage, new))
         skipped = _skipped_on_the_way(stage, record, course) if stage else []
         record.skeleton = course.skeleton if course else record.skeleton
         with taking(folder, new):
@@ -126,7 +126,7 @@ def upgrade(folder: Path, named: Followed | None) -> None:
         old, record.version = record.version, installed_version()
         old_course, new_course = old_and_new(folder, record, named)
         if named and record.stage not in named.course.stages:
-            raise Problem(f"that course does not have your stage {record.stage}. `{RAFTLAB} next STAGE --course FILE` "
+            raise UsageError(f"that course does not have your stage {record.stage}. `{RAFTLAB} next STAGE --course FILE` "
                           f"continues with one of its stages: {' '.join(named.course.stages)}.")
         record.skeleton = new_course.course.skeleton if new_course else record.skeleton
         with taking(folder, new_course):
@@ -159,7 +159,7 @@ def stage_named(word: str, course: Published | None, record: Record | None = Non
             received = _received(record, course) if record else []
             return next((stage for stage in stages if stage not in received), stages[-1])
     if assignments and len(word) != len(course.stages[0]):
-        raise Problem(f"your course has no stage or assignment {printable(word)}; its released stages are "
+        raise UsageError(f"your course has no stage or assignment {printable(word)}; its released stages are "
                       f"{' '.join(course.stages)}, and its assignments are {', '.join(it.name for it in assignments)}.")
     return word.upper()
 
@@ -216,10 +216,10 @@ def _rename_image(folder: Path, old: str, new: str) -> bool:
 def _lab_of(stage: str, course: Published | None) -> Lab:
     labs = labs_of(course)
     if course and stage not in course.stages:
-        raise Problem(f"your course has not released a stage {stage}; its stages are {' '.join(course.stages)}. "
+        raise UsageError(f"your course has not released a stage {stage}; its stages are {' '.join(course.stages)}. "
                       f"If it has by now, give the newer {COURSE} with --course.")
     if course and stage not in stages_of(labs):
-        raise Problem(f"{stage} is in neither this version of Raftlab nor your {COURSE}; ask your instructor to "
+        raise UsageError(f"{stage} is in neither this version of Raftlab nor your {COURSE}; ask your instructor to "
                       "publish the course with this version.")
     return lab_of(stage, labs)
 
@@ -227,7 +227,7 @@ def _lab_of(stage: str, course: Published | None) -> Lab:
 def _stage_after(stage: str, course: Published | None) -> str | None:
     stages = course.stages if course else stages_of(load_labs())
     if stage not in stages:
-        raise Problem(f"your course has no stage {stage}. Name the next one, as in `{RAFTLAB} next {stages[0]}`.")
+        raise UsageError(f"your course has no stage {stage}. Name the next one, as in `{RAFTLAB} next {stages[0]}`.")
     return next(iter(stages[stages.index(stage) + 1:]), None)
 
 
@@ -255,7 +255,7 @@ def _check_labs_below(lab: Lab, stage: str, record: Record, command: str, course
         needs = [name for name in below.stages if any(name in lab.needs.get(each, []) for each in stages)]
         needed, title = (needs or below.stages[:1])[-1], below.title()
         if below.folder not in record.labs:
-            raise Problem(
+            raise UsageError(
                 f"{stage} runs on the {title} of lab {below.name}, but you have not provided one. Your options:\n"
                 f"  you have written one:      {command} --from YOUR_FOLDER\n"
                 f"  your course has given one: unpack it, then {command} --from ITS_FOLDER\n"
@@ -277,12 +277,12 @@ def _with_our_solution(command: str) -> str:
 def _create(folder: Path, files: Files, record: Record, course: Published | None) -> None:
     """The folder may be a fresh git repository, or the remains of an interrupted start."""
     if folder.exists() and not folder.is_dir():
-        raise Problem(f"{folder} is a file; name a new folder.")
+        raise UsageError(f"{folder} is a file; name a new folder.")
     of_course = top_files_in(course.files if course else {})
     expected = {path.split("/")[0] for path in [*files, *_FILES, *of_course]} | {"LICENSE", COURSE, PAGES}
     others = [path.name for path in sorted(folder.glob("[!.]*")) if path.name not in expected and not path.is_symlink()]
     if others:
-        raise Problem(f"{folder} has other files already, such as {others[0]}; name a new folder.")
+        raise UsageError(f"{folder} has other files already, such as {others[0]}; name a new folder.")
     _copy_code(folder, files, record)
     texts = {path: read_text(HERE / "files" / name).replace("@VERSION@", installed_version())
              for path, name in _FILES.items()}
@@ -310,7 +310,7 @@ def _copy_code(folder: Path, files: Files, record: Record) -> None:
     present = [path for path in files if (folder / path).exists()]
     different = [path for path in present if read_text(folder / path) != files[path]]
     if different and unfinished_stage(folder) != record.stage:
-        raise Problem(f"{folder / different[0]} exists already, and Raftlab does not overwrite it. "
+        raise UsageError(f"{folder / different[0]} exists already, and Raftlab does not overwrite it. "
                       "Name a new folder; --from copies your work there.")
     if different:
         say(f"resuming an interrupted command, with its copies of {', '.join(different[:MOST_NAMES])}.")

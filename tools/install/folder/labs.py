@@ -8,7 +8,7 @@ from pathlib import Path
 from handout.course.published import PUBLISHED, RESERVED_FOLDERS, Published, labs_among, read_published
 from handout.files import SOURCE_SUFFIXES, Files, read_text
 from handout.labs import ROOT, Lab, load_labs
-from handout.problem import Problem
+from handout.usage_error import UsageError
 
 COURSE_ROOT = Path("course")  # in a folder's view; `view / lab.root` is the place of any lab
 _SKELETONS = "handout/skeletons/"
@@ -44,12 +44,12 @@ def labs_of(course: Published | None) -> list[Lab]:
         own.files = files
         is_taken = folder in RESERVED_FOLDERS or (ROOT / folder).exists() or (ROOT / "tests" / folder).exists()
         if is_taken or any(other.name == own.name for other in labs):
-            raise Problem(f"the lab {own.name} in {PUBLISHED} has a name or a folder ({folder}/) that this version of "
+            raise UsageError(f"the lab {own.name} in {PUBLISHED} has a name or a folder ({folder}/) that this version of "
                           "Raftlab uses itself; install the version that your course uses.")
         labs.append(own)
     for lab in labs:
         if lacking := set(lab.builds_on) - {other.folder for other in labs}:
-            raise Problem(f"the lab {lab.name} in {PUBLISHED} builds on {min(lacking)}/, which this version of Raftlab "
+            raise UsageError(f"the lab {lab.name} in {PUBLISHED} builds on {min(lacking)}/, which this version of Raftlab "
                           "lacks; install the version that your course uses.")
     return sorted(labs, key=lambda lab: lab.name)
 

@@ -13,7 +13,7 @@ from pathlib import Path
 from handout.course.published import LAB_FOLDER, PUBLISHED
 from handout.files import read_text, write_files
 from handout.labs import ROOT, Lab, load_labs
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from handout.records import SKELETON_KIND, are_digests, has_shape, read_json
 
 RECORD = "raftlab.json"
@@ -80,8 +80,8 @@ def read_record(folder: Path) -> Record:
     if has_version and _numbers_of(str(version)) > _numbers_of(installed_version()):
         raise _too_new(str(version))
     if schema != SCHEMA and re.fullmatch(r"raftlab-folder-\d+", schema):
-        raise Problem(f"{folder / RECORD} is from a later version of Raftlab; install that version.")
-    raise Problem(f"{folder / RECORD} is damaged; restore it with git, or delete it and copy your work into a new "
+        raise UsageError(f"{folder / RECORD} is from a later version of Raftlab; install that version.")
+    raise UsageError(f"{folder / RECORD} is damaged; restore it with git, or delete it and copy your work into a new "
                   f"folder with `{RAFTLAB} start STAGE NEW --from THIS`.")
 
 
@@ -104,13 +104,13 @@ def check_version(record: Record, may_be_older: bool = False) -> None:
     if _numbers_of(record.version) > _numbers_of(installed):
         raise _too_new(record.version)
     if record.version != installed and not may_be_older:
-        raise Problem(f"this folder was made for Raftlab {record.version}, and {installed} is installed. "
+        raise UsageError(f"this folder was made for Raftlab {record.version}, and {installed} is installed. "
                       f"If your course uses {installed}, type `{RAFTLAB} upgrade`: it keeps all your edits. "
                       f"Otherwise install {record.version}, because tests may differ between versions.")
 
 
-def _too_new(version: str) -> Problem:
-    return Problem(f"this folder was made for Raftlab {version}, and {installed_version()} is installed. "
+def _too_new(version: str) -> UsageError:
+    return UsageError(f"this folder was made for Raftlab {version}, and {installed_version()} is installed. "
                    "Install the folder's version. Nothing was changed.")
 
 

@@ -9,7 +9,7 @@ import textwrap
 from pathlib import Path
 
 from handout.labs import ROOT, Lab, lab_of, load_labs
-from handout.problem import Problem
+from handout.usage_error import UsageError
 from handout.step_solution import Step, given_away, listing_of, pieces_by_step, pieces_of_stage, steps_of
 from tools.install.folder.labs import course_in
 from tools.install.folder.record import CLONE, RAFTLAB, STAFF_PACKAGE, read_record
@@ -25,7 +25,7 @@ def our_labs() -> list[Lab]:
     if CLONE:
         return load_labs(CLONE)
     if not STAFF_PACKAGE.is_dir():
-        raise Problem("this installation has no solutions: they come only with a clone of Raftlab, or with the "
+        raise UsageError("this installation has no solutions: they come only with a clone of Raftlab, or with the "
                       "package raftlab-staff.")
     from tools.install.folder.staff import source_of
 
@@ -36,7 +36,7 @@ def show(call: Call) -> None:
     workspace = call.workspace
     folder = workspace.work if workspace.is_folder else None
     if folder and course_in(folder):
-        raise Problem(IN_A_COURSE)
+        raise UsageError(IN_A_COURSE)
     labs = our_labs() if workspace.is_folder else load_labs(ROOT)
     stage, number = _choice(f"{call.line.value('STAGE')} {call.line.value('STEP')}".strip().upper(), folder, labs)
     lab = lab_of(stage, labs)
@@ -48,7 +48,7 @@ def show(call: Call) -> None:
         return
     if not 1 <= number <= len(steps):
         known = f"it has steps 1 to {len(steps)}" if steps else "it is not divided into steps"
-        raise Problem(f"{stage} has no step {number}; {known}.")
+        raise UsageError(f"{stage} has no step {number}; {known}.")
     by_step = pieces_by_step(lab, stage)
     _print_comment(f"Our solution of {stage}, step {number} of {len(steps)}: {steps[number - 1].title}.",
                    _spoiler_warning(given_away(by_step, number), steps), _HOW_TO_READ)
@@ -73,7 +73,7 @@ def _choice(typed: str, folder: Path | None, labs: list[Lab]) -> tuple[str, int 
     """Returns the stage, and the number of the step or None for the whole stage."""
     named = re.fullmatch(r"(\w[A-Z])?[ .]?(\d{1,3})?", typed)
     if named is None or not (named[1] or folder):
-        raise Problem(f"name a stage, or a stage and a step, as in `{RAFTLAB} solution 2A 3`.")
+        raise UsageError(f"name a stage, or a stage and a step, as in `{RAFTLAB} solution 2A 3`.")
     number = int(named[2]) if named[2] else None
     if named[1]:
         return named[1], number

@@ -15,7 +15,7 @@ from typing import NoReturn
 
 from handout.machine import user_cache
 from handout.private import make_cache_folder
-from handout.problem import Fault
+from handout.usage_error import Fault
 from tools.install.folder.record import installed_version
 from tools.launcher.command_line import CommandLine
 from tools.launcher.processes import become

@@ -26,7 +26,7 @@ from handout.machine import user_cache
 from handout.own_files import code_in
 from handout.own_tests import OwnTests
 from handout.private import make_cache_folder
-from handout.problem import Fault, say
+from handout.usage_error import Fault, say
 from tools.launcher.clangd import header_options
 from tools.launcher.progress import PROGRESS, keep_progress
 from tools.launcher.stale_builds import compiler_of_package

@@ -13,7 +13,7 @@ from handout.course.published import PUBLISHED, Published
 from handout.files import MANIFEST, read_text
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of
 from handout.own_tests import OwnTests
-from handout.problem import Fault, Problem, Verbatim
+from handout.usage_error import Fault, UsageError, Verbatim
 from tools.install.folder.electives import advice_after
 from tools.install.folder.labs import course_in, labs_of
 from tools.install.folder.record import (CLONE, IS_PORTABLE, PROGRAMS, RAFTLAB, RAFTLAB_OUTSIDE, RECORD,
@@ -44,13 +44,13 @@ def open_package() -> Workspace:
 
 
 def folder_of(workspace: Workspace, line: CommandLine) -> Path:
-    """Raises a Problem outside of a student's folder."""
+    """Raises a UsageError outside of a student's folder."""
     if workspace.work is not None:
         return workspace.work
     sentences = [f"this is not a Raftlab folder. Go to yours, or make one: {RAFTLAB_OUTSIDE} start 2A my-raft"]
     if not CLONE and (Path(MANIFEST).exists() or Path("CMakePresets.json").exists()):
         sentences.append(Verbatim(" ".join(["in a handout or a checkout, type ./lab", line.row.name, *line.words])))
-    raise Problem(*sentences)
+    raise UsageError(*sentences)
 
 
 def print_view(call: Call) -> None:
@@ -89,7 +89,7 @@ def _enter(workspace: Workspace, line: CommandLine) -> tuple[Workspace, CommandL
         course = course_in(folder)
         labs = labs_of(course)
         if record.stage not in stages_of(labs):
-            raise Problem(f"your stage {record.stage} comes with a course, and this folder has no {PUBLISHED} with "
+            raise UsageError(f"your stage {record.stage} comes with a course, and this folder has no {PUBLISHED} with "
                           f"that stage; `{RAFTLAB} upgrade --course FILE` restores it.")
         refresh(view, folder, record)
     warn_of_unused_files(folder, record, labs)
@@ -97,10 +97,10 @@ def _enter(workspace: Workspace, line: CommandLine) -> tuple[Workspace, CommandL
     for name in line.values.get(command.labs, []):
         _check_received(workspace, record, name, course, labs)
     if workspace.has_sanitizer and any(target.endswith("_server") for target in command.targets):
-        raise Problem("the installed Raftlab has sanitizers only for servers in the test's own process, "
+        raise UsageError("the installed Raftlab has sanitizers only for servers in the test's own process, "
                       "so not for serve, wordcount or --isolated.")
     if IS_PORTABLE and workspace.preset == "clang":
-        raise Problem("the portable archive has only g++, so leave out --preset clang.")
+        raise UsageError("the portable archive has only g++, so leave out --preset clang.")
     if command.records_progress:
         _leave_notes_for_test(record, course, labs)
     return workspace, _with_defaults(line, folder, record, labs)
@@ -140,7 +140,7 @@ def _check_received(workspace: Workspace, record: Record, word: str, course: Pub
         advice = f"`{RAFTLAB} next {wanted[0]}` adds stage {wanted[0]}."
         if course and wanted[0] not in course.stages:
             advice = f"Your copy of the course does not have it either; `{RAFTLAB} upgrade` looks for a newer copy."
-        raise Problem(f"this folder has no {'stage' if name in wanted else 'lab'} {name}; its current stage is "
+        raise UsageError(f"this folder has no {'stage' if name in wanted else 'lab'} {name}; its current stage is "
                       f"{record.stage}. {advice}")
 
 
@@ -182,7 +182,7 @@ def _labs_in_tests_of_course(workspace: Workspace) -> set[str]:
 def _to_staff(workspace: Workspace, line: CommandLine) -> NoReturn:
     if STAFF not in workspace.audiences:
         home = f"{CLONE}/lab" if CLONE else "the package raftlab-staff"
-        raise Problem(f"{' '.join([RAFTLAB, line.row.name.split()[0], *line.words])} is a staff command: "
+        raise UsageError(f"{' '.join([RAFTLAB, line.row.name.split()[0], *line.words])} is a staff command: "
                       f"it comes with {home}.")
     from tools.install.folder.staff import run_in_source  # no student's command needs this module
 
@@ -191,4 +191,4 @@ def _to_staff(workspace: Workspace, line: CommandLine) -> NoReturn:
 
 def _refuse_development(workspace: Workspace, line: CommandLine) -> NoReturn:
     name = line.row.name
-    raise Problem(Verbatim(f"{name} is for the developers of Raftlab: type ./lab {name} in a checkout."))
+    raise UsageError(Verbatim(f"{name} is for the developers of Raftlab: type ./lab {name} in a checkout."))

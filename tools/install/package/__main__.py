@@ -14,7 +14,7 @@ from pathlib import Path
 
 from handout.files import Files, bytes_of, read_text
 from handout.labs import ROOT, stages_of
-from handout.problem import FAILED, Problem, Progress, exit_on_problem
+from handout.usage_error import FAILED, UsageError, Progress, exit_on_problem
 from handout.site.installers import SHIPPED, archives_of_version
 from tools.install.package.secrets import secrets_in_binaries, secrets_in_texts
 from tools.install.package.sources import Sources, shared_files, students_tree
@@ -26,13 +26,13 @@ from tools.practice.programs import build_of
 def install_student(sources: Sources, version: str, prefix: Path) -> None:
     share, programs = prefix / "share/raftlab", prefix / "lib/raftlab/programs"
     if share.exists() and not (share / "VERSION").exists():
-        raise Problem(f"{share} exists, and is not an installed Raftlab; name another prefix.")
+        raise UsageError(f"{share} exists, and is not an installed Raftlab; name another prefix.")
     guided, bare = students_tree(sources, "guided"), students_tree(sources, "bare")
     exercises = _exercises_of(sources)
     problems = [*secrets_in_texts(sources, guided | exercises), *secrets_in_binaries(sources, guided, programs.parent)]
     if problems:
         shutil.rmtree(programs)
-        raise Problem(*problems, "the students' part was not installed: fix the problems above.")
+        raise UsageError(*problems, "the students' part was not installed: fix the problems above.")
     shutil.rmtree(share, ignore_errors=True)
     files = shared_files(sources, guided, bare)
     write_share(sources, version, share, files | exercises | {"DIGEST": _digest_of(files, programs.parent) + "\n"})

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from handout.files import read_text
 from handout.labs import version_of
-from handout.problem import Fault, Problem, say
+from handout.usage_error import Fault, UsageError, say
 from tools.install.portable.archive import pack_archive
 from tools.launcher.call import Call
 from tools.launcher.packages import enter_conda, provide_packages
@@ -32,11 +32,11 @@ def make_packages(call: Call) -> None:
     has_staff = "--without-staff" not in call.line.values
     prefix = _prefix_of(call.line.value("--prefix")) if "--prefix" in call.line.values else None
     if prefix is None and not shutil.which("dpkg-query"):
-        raise Problem("this system has no Debian packages. "
+        raise UsageError("this system has no Debian packages. "
                       "Install into a folder instead: ./lab package --prefix ~/.local")
     has_unpacked_boost = (call.workspace.root / "build/boost").exists()
     if has_unpacked_boost and prefix is None:
-        raise Problem("a Debian package needs Boost 1.81 installed, which conflicts with this machine's Boost. "
+        raise UsageError("a Debian package needs Boost 1.81 installed, which conflicts with this machine's Boost. "
                       "Build it in a container, or use --portable or --prefix.")
     build = call.workspace.provide(["raftlab_package" if has_staff else "raftlab_student_package"]).build
     components = ["raftlab", "student", *(["staff"] if has_staff else [])]
@@ -53,7 +53,7 @@ def make_packages(call: Call) -> None:
 
 def _make_portable(call: Call) -> None:
     if "--prefix" in call.line.values:
-        raise Problem("--portable builds an archive and --prefix installs here; give only one of them.")
+        raise UsageError("--portable builds an archive and --prefix installs here; give only one of them.")
     root = call.workspace.root
     if (root / "build/.conda").exists() or os.environ.get("LAB_CONDA") == "1":
         preset = RELEASE
@@ -74,11 +74,11 @@ def _make_portable(call: Call) -> None:
 
 def _prefix_of(typed: str) -> Path:
     if not typed or typed.startswith("-"):
-        raise Problem("--prefix needs a folder, as in --prefix ~/.local.")
+        raise UsageError("--prefix needs a folder, as in --prefix ~/.local.")
     prefix = Path(os.path.expanduser(typed)).resolve()
     existing = next(folder for folder in (prefix, *prefix.parents) if os.path.exists(folder))
     if not existing.is_dir() or not os.access(existing, os.W_OK):
-        raise Problem(f"cannot write to {prefix}; choose a writable folder.")
+        raise UsageError(f"cannot write to {prefix}; choose a writable folder.")
     return prefix
 
 

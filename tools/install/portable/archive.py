@@ -13,7 +13,7 @@ from handout.commit import LONG_AGO
 from handout.files import read_text, write_files, write_whole
 from handout.labs import ROOT
 from handout.marks import without_marked
-from handout.problem import Progress
+from handout.usage_error import Progress
 from handout.site.installers import ARCHIVE_FOLDER, archive_name
 from tools.install.portable.pins import Package, Packages, name_in
 

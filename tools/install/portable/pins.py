@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from handout.problem import Fault
+from handout.usage_error import Fault
 
 # The records may name the builder's private mirror, which students cannot reach.
 _CHANNEL = "https://conda.anaconda.org/conda-forge"

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from handout import machine
-from handout.problem import FAULT, with_typed_name
+from handout.usage_error import FAULT, with_typed_name
 from tools.launcher.call import Call
 from tools.launcher.doctor import system, toolchain
 from tools.launcher.doctor.finding import Finding, attempt

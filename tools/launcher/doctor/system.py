@@ -15,7 +15,7 @@ import time
 from pathlib import Path
 
 from handout import machine
-from handout.problem import SEE_DOCTOR, Fault
+from handout.usage_error import SEE_DOCTOR, Fault
 from tools.launcher.doctor.finding import Finding, attempt
 from tools.launcher.environment import Environment, check_needs_of_a_run
 from tools.launcher.local_server import LOOPBACK

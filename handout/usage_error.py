@@ -30,18 +30,18 @@ _FULL = {errno.ENOSPC: "the disk is full", errno.EDQUOT: "your disk quota is use
 _WITHOUT_MEMORY = re.compile("failed to map segment|cannot map zero-fill|annot allocate|can't (start new|allocate)")
 
 
-class Problem(Exception):
+class UsageError(Exception):
     """A fault in the input, which ends the command. Each argument is one sentence."""
 
     def __str__(self) -> str:
         return "\n".join(f"lab: {with_typed_name(sentence)}" for sentence in self.args)
 
 
-class Fault(Problem):
+class Fault(UsageError):
     """A fault of the machine or of the build, and not of the command line."""
 
 
-class Misuse(Problem):
+class Misuse(UsageError):
     """The command line is wrong."""
 
 
@@ -123,12 +123,12 @@ def _flush_output() -> None:
 
 @contextmanager
 def exit_on_problem(code: int) -> Iterator[None]:
-    """Also ends the command after a Problem, with this exit code."""
+    """Also ends the command after a UsageError, with this exit code."""
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     with exit_on_fault():
         try:
             yield
-        except Problem as problem:
+        except UsageError as problem:
             if shortage_behind(problem):
                 raise
             print(problem, file=sys.stderr)
