@@ -131,7 +131,7 @@ std::string MomentOfEnd(const RunResult& result) {
 ReportSection LastLinesOf(const RunResult& result) {
   // The calls of a simulated disk (lab S) are no events of a machine, so only the log tells them.
   const bool tells_disk = result.is_about_saves && result.evidence.events.empty();
-  return {tells_disk ? SectionKind::kStory : SectionKind::kEvents, "the events before it",
+  return {tells_disk ? SectionKind::kCausalChain : SectionKind::kEvents, "the events before it",
           LinesOf(LastOf(result.last_news, kMostEvents))};
 }
 

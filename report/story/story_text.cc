@@ -154,7 +154,7 @@ void LayOutEvents(bool quotes, RunResult* result) {
   const auto source_at = [quotes](const std::string& place) {
     return quotes && !OwnSourcePath(place).empty() ? SourceAt(place) : "";
   };
-  ReportSection story = {ReportSection::Kind::kWrites, "what happened"};
+  ReportSection story = {ReportSection::Kind::kStory, "what happened"};
   ReportSection further = {ReportSection::Kind::kEvents, "further events"};
   for (StoryEvent& event : events) {
     if (event.has_stopped) AddCrash(Symbolize(result->frames, CodeOf::kLab), &event);

@@ -90,7 +90,7 @@ std::string TakeOpening(const std::string& tag, Sections& report) {
   const bool tells_fact =
       has_fact && fits(text + " " + facts->lines.front(), MostRowsWith(facts->lines.front()));
   const std::string fact = tells_fact ? " " + TakeFirstLine(facts) : "";
-  const bool has_evidence = has_fact || Find(report, SectionKind::kWrites) != nullptr;
+  const bool has_evidence = has_fact || Find(report, SectionKind::kStory) != nullptr;
   for (ReportSection* const more :
        {message, has_evidence ? nullptr : Find(report, SectionKind::kCitation)}) {
     while (more != nullptr && !more->lines.empty() &&
@@ -113,11 +113,11 @@ std::string TakeSuspect(Sections& report) {
 
 // A failure that depends on no event shows its own listing, if it has one.
 std::string TakeEvents(bool has_list, Sections& report) {
-  if (ReportSection* const events = Find(report, SectionKind::kWrites))
+  if (ReportSection* const events = Find(report, SectionKind::kStory))
     return WholeReportText({{events->kind, "", std::exchange(events->lines, {})}});
   if (has_list) return "";
-  for (const SectionKind kind :
-       {SectionKind::kBacktrace, SectionKind::kDetail, SectionKind::kFibers, SectionKind::kStory}) {
+  for (const SectionKind kind : {SectionKind::kBacktrace, SectionKind::kDetail,
+                                 SectionKind::kFibers, SectionKind::kCausalChain}) {
     if (ReportSection* const section = Find(report, kind))
       return TakeExcerpt(section, /*with_title=*/kind == SectionKind::kFibers,
                          kind == SectionKind::kDetail ? kMostOwnRows : kMostListingRows);

@@ -40,21 +40,21 @@ constexpr std::pair<Kind, int64_t> kPriorities[] = {
     {Kind::kMessage, 6},      {Kind::kListing, 6},
     {Kind::kCitation, 2},     {Kind::kGraveMisuse, 9},
     {Kind::kMisuse, 5},       {Kind::kEarlierWarnings, 3},
-    {Kind::kWrites, 14},      {Kind::kBacktrace, 4},
+    {Kind::kStory, 14},       {Kind::kBacktrace, 4},
     {Kind::kHint, 3},         {Kind::kFacts, 9},
     {Kind::kDetail, 6},       {Kind::kRule, 2},
-    {Kind::kStory, 10}};
+    {Kind::kCausalChain, 10}};
 
 bool IsCommand(Kind kind) { return kind >= Kind::kVariablesCommand; }
 
 // The last lines of these sections matter most.
 bool IsTimeline(Kind kind) {
-  return kind == Kind::kStory || kind == Kind::kEvents || kind == Kind::kOutput;
+  return kind == Kind::kCausalChain || kind == Kind::kEvents || kind == Kind::kOutput;
 }
 
 // Such lines have columns or source paths, which wrapping would tear apart.
 bool IsPreformatted(Kind kind, const std::string& line) {
-  const bool is_listing = kind == Kind::kCode || kind == Kind::kBacktrace || kind == Kind::kWrites;
+  const bool is_listing = kind == Kind::kCode || kind == Kind::kBacktrace || kind == Kind::kStory;
   const bool may_be_table = kind == Kind::kDetail || kind == Kind::kStates;
   if (is_listing || may_be_table) return true;
   return IsTimeline(kind) || line.starts_with(' ');
@@ -141,7 +141,7 @@ void AddSection(ReportSection section, std::vector<ReportSection>* report) {
 void AddVariableEvidence(const VariableEvidence& evidence, const std::string& replay,
                          std::vector<ReportSection>* report) {
   using enum ReportSection::Kind;
-  for (const ReportSection::Kind kind : {kHint, kDetail, kWrites, kEvents}) {
+  for (const ReportSection::Kind kind : {kHint, kDetail, kStory, kEvents}) {
     const auto is_of_kind = [kind](const ReportSection& it) { return it.kind == kind; };
     if (std::ranges::any_of(evidence.sections, is_of_kind)) std::erase_if(*report, is_of_kind);
   }

@@ -30,7 +30,7 @@ struct ReportSection {
     kCitation,  // what the paper says
     kFacts,     // what the judge saw
     kDetail,
-    kWrites,  // the story: events with the student's variables
+    kStory,  // the story: events with the student's variables
     kBacktrace,
     kHint,
     kRule,
@@ -40,7 +40,7 @@ struct ReportSection {
     kSeparateMistake,  // a finding that may belong to another bug
     kSideFindings,     // data races and uninitialised fields
     kStates,
-    kStory,
+    kCausalChain,
     kEvents,
     kWarnings,
     kOutput,

@@ -88,7 +88,7 @@ TEST_F(GradedSourceTest, AStoryLinksItsLinesWithoutBlamingThem) {
   Store("2B", "bb", "1\nb\n3\n");
   grading::Run& run = grade_.results.tests[2].runs[2];
   run.isolated = true;
-  run.sections = {{sim::ReportSection::Kind::kWrites, "what happened", {"sends raft/raft.cc:2"}}};
+  run.sections = {{sim::ReportSection::Kind::kStory, "what happened", {"sends raft/raft.cc:2"}}};
   EXPECT_THAT(Page(), AllOf(HasSubstr("sends <a href=\"#f1-2\">"),
                             Not(HasSubstr("class=\"note failure")), Not(HasSubstr(" --isolated"))));
 }

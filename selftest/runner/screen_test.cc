@@ -101,7 +101,7 @@ std::vector<sim::ReportSection> LongReport(const std::string& message) {
   std::vector<sim::ReportSection> report = {{Part::kHeadline, "", {"the headline"}},
                                             {Part::kMessage, "", {message}},
                                             {Part::kHint, "where to look", {"the hint"}}};
-  for (const Part kind : {Part::kFacts, Part::kCode, Part::kWrites, Part::kSeparateMistake,
+  for (const Part kind : {Part::kFacts, Part::kCode, Part::kStory, Part::kSeparateMistake,
                           Part::kSideFindings, Part::kStates, Part::kEvents, Part::kOutput}) {
     sim::ReportSection section = {kind, "a title"};
     const std::string name(labgob::EnumNames<Part>::names[static_cast<size_t>(kind)]);
@@ -120,7 +120,7 @@ TEST(ScreenTest, FortyLongReportsLeaveOneStoryOnTheScreen) {
       results.push_back(
           BrokenBy(absl::StrCat("Raft2A.T", i), "2A", Verdict::kSafety, absl::StrCat("rule", i)));
       auto& report = results.back().runs.front().sections = LongReport("n0 is wrong: " + value);
-      std::ranges::find(report, Part::kWrites, &sim::ReportSection::kind)->lines.resize(9);
+      std::ranges::find(report, Part::kStory, &sim::ReportSection::kind)->lines.resize(9);
     }
     const std::string screen = ScreenOf(results);
     size_t rows = 0;
@@ -141,7 +141,7 @@ TEST(StoryTest, TellsThePinnedFactAndLeavesTheRestToTheReport) {
       .sections = {{Part::kHeadline, "at 0.5 s of virtual time", {"safety: Raft2A.One, seed 1"}},
                    {Part::kMessage, "", {"n0 is wrong.", "It must be right."}},
                    {Part::kFacts, "seen", {"n1 told it so.", "n2 is down."}, {0}},
-                   {Part::kWrites, "what happened", {"0.4s n0 gets Vote"}}}};
+                   {Part::kStory, "what happened", {"0.4s n0 gets Vote"}}}};
   const sim::FailureStory story = StoryOf(run);
   EXPECT_EQ(story.text,
             "n0 is wrong. It must be right. n1 told it so. (at 0.5 s of virtual time)\n\n    0.4s "
@@ -178,18 +178,18 @@ TEST(ScreenTest, TellsTheStoryAsPlainTextAndNeverTheLog) {
   std::vector<sim::ReportSection>& report = result.runs.front().sections;
   report.push_back({Part::kEvents, "events", {"n1 slept"}});
   EXPECT_THAT(ScreenOf({result}), Not(HasSubstr("n1 slept")));
-  sim::AddSection({Part::kWrites, "what happened", {"n0 sent \x1b[2J"}}, &report);
+  sim::AddSection({Part::kStory, "what happened", {"n0 sent \x1b[2J"}}, &report);
   EXPECT_THAT(ScreenOf({result}), testing::AllOf(HasSubstr("n0 sent"), Not(HasSubstr("\x1b"))));
 }
 
 TEST(ReportLayoutTest, RecordedEventsReplaceThoseOfTheJudge) {
-  std::vector<sim::ReportSection> report = {{Part::kWrites, "story", {"seen"}},
+  std::vector<sim::ReportSection> report = {{Part::kStory, "story", {"seen"}},
                                             {Part::kEvents, "log", {"logged"}}};
   sim::AddVariableEvidence({}, "", &report);
   EXPECT_EQ(report.size(), 2U);
   sim::AddVariableEvidence(
-      {.sections = {{Part::kWrites, "story", {"recorded"}}, {Part::kEvents, "more", {"other"}}}},
-      "", &report);
+      {.sections = {{Part::kStory, "story", {"recorded"}}, {Part::kEvents, "more", {"other"}}}}, "",
+      &report);
   EXPECT_EQ(sim::WholeReportText(report), "  story:\n    recorded\n  more:\n    other\n");
 }
 
@@ -211,7 +211,7 @@ TEST(ReportLayoutTest, AnEventKeepsItsSourceLine) {
 }
 
 TEST(ReportLayoutTest, ALogKeepsItsEnd) {
-  EXPECT_EQ(sim::ShortReportText({{Part::kStory, "story", {"a", "b", "c", "d"}}}, 3),
+  EXPECT_EQ(sim::ShortReportText({{Part::kCausalChain, "story", {"a", "b", "c", "d"}}}, 3),
             "  story:\n    c\n    d\n");
 }
 

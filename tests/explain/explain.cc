@@ -292,7 +292,7 @@ class Explainer {
   // The story replaces the other sections of the report.
   std::vector<sim::ReportSection> SectionsWithEvidence() const {
     using enum sim::ReportSection::Kind;
-    const std::set kept = {kFacts, kBacktrace, kWrites, kHint, kSeparateMistake, kVariablesCommand};
+    const std::set kept = {kFacts, kBacktrace, kStory, kHint, kSeparateMistake, kVariablesCommand};
     std::vector<sim::ReportSection> report =
         sim::BuildReport(told_, test_.about.name, best_, ReplayCommand(test_, best_));
     std::erase_if(report, [&kept](const auto& section) { return !kept.contains(section.kind); });

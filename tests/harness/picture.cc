@@ -24,7 +24,7 @@ void OpenAtEvidence(const sim::VariableEvidence& evidence, viewer::About* about)
   for (const sim::ReportSection& section : evidence.sections) {
     if (section.kind == sim::ReportSection::Kind::kHint)
       about->step = absl::StrJoin(section.lines, " ");
-    if (section.kind != sim::ReportSection::Kind::kWrites) continue;
+    if (section.kind != sim::ReportSection::Kind::kStory) continue;
     about->evidence.insert(about->evidence.end(), section.lines.begin(), section.lines.end());
   }
 }
