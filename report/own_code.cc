@@ -53,9 +53,9 @@ std::string ShownPlaceOf(const Origin& origin) {
 }  // namespace
 
 ReportSection AccessesOfRace(const Race& race) {
-  LookUpOrigins(race.act.origins);
+  LookUpOrigins(race.traced.origins);
   ReportSection accesses = {ReportSection::Kind::kDetail};
-  for (const Origin& origin : race.act.origins) {
+  for (const Origin& origin : race.traced.origins) {
     AddOrigin(absl::StrFormat("%s the fiber \"%s\" %s", accesses.lines.empty() ? "First" : "Then",
                               origin.fiber, origin.note),
               origin, &accesses.lines);
@@ -79,7 +79,7 @@ std::string DescribeMisuse(const std::vector<Origin>& misuse) {
 }
 
 std::string DescribeRaceBriefly(const Race& race) {
-  const std::vector<Origin>& origins = race.act.origins;
+  const std::vector<Origin>& origins = race.traced.origins;
   LookUpOrigins(origins);
   return absl::StrCat(kRaceWarning, "no lock orders ", ShownPlaceOf(origins.front()), " and ",
                       ShownPlaceOf(origins.back()));
@@ -92,9 +92,9 @@ std::string DescribeHarmlessField(const Origin& origin) { return origin.note; }
 Warning WarningOfRace(const Race& race) {
   const std::string text = DescribeRace(race);
   return {.kind = Warning::Kind::kRace,
-          .place = PlaceOfOrigin(race.act.origins.front()),
+          .place = PlaceOfOrigin(race.traced.origins.front()),
           .text = text,
-          .subject = PlaceOfOrigin(race.act.origins.back())};
+          .subject = PlaceOfOrigin(race.traced.origins.back())};
 }
 
 Warning WarningOfMisuse(const std::vector<Origin>& misuse) {

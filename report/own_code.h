@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "report/text/section.h"
-#include "sim/world/acts.h"
+#include "sim/world/traced_outputs.h"
 
 namespace sim {
 

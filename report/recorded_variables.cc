@@ -131,7 +131,7 @@ NodeId AccusedIn(const RunResult& result) {
   if (result.verdict == Verdict::kPass) return kJudge;
   if (const NodeId node = NodeInStep::node().value_or(kJudge); node != kJudge) return node;
   if (!result.diagnosis.servers.empty()) return result.diagnosis.servers.front();
-  if (!result.acts.empty()) return result.acts.back().node;
+  if (!result.traced_outputs.empty()) return result.traced_outputs.back().node;
   return result.diagnosis.marks.empty() ? kJudge : result.diagnosis.marks.front().node;
 }
 
@@ -147,7 +147,7 @@ Incident IncidentOf(const Failure& failure, const RunResult& result) {
                                              failure.verdict == Verdict::kLinearizability,
                        .verdict = result.verdict,
                        .diagnosis = result.diagnosis,
-                       .acts = result.acts,
+                       .traced_outputs = result.traced_outputs,
                        .lines = failure.lines,
                        .places = failure.places,
                        .bad_index = failure.bad_index};

@@ -36,24 +36,25 @@ BOOST_DESCRIBE_STRUCT(Origin, (), (fiber, note, frames, start, at, is_memory_err
 namespace races {
 BOOST_DESCRIBE_STRUCT(Suspect, (), (kind, origin))
 }
-BOOST_DESCRIBE_STRUCT(Act, (), (at, node, what, origins, is_reply, name, kind, is_reworded, rank))
-BOOST_DESCRIBE_STRUCT(Race, (), (key, act))
+BOOST_DESCRIBE_STRUCT(TracedOutput, (),
+                      (at, node, what, origins, is_reply, name, kind, is_reworded, rank))
+BOOST_DESCRIBE_STRUCT(Race, (), (key, traced))
 BOOST_DESCRIBE_STRUCT(Slip, (), (verdict, rule, message, hash, server, at))
 BOOST_DESCRIBE_STRUCT(StateObject, (), (kind, subscript))
 BOOST_DESCRIBE_STRUCT(EventMark, (), (node, on, call, method, until))
 BOOST_DESCRIBE_STRUCT(Diagnosis, (),
-                      (seen, step, servers, acts, until, object, is_complete, marks, summary,
-                       told_waits))
+                      (seen, step, servers, traced_outputs, until, object, is_complete, marks,
+                       summary, told_waits))
 BOOST_DESCRIBE_STRUCT(Explanation, (), (advice, citation, listing))
 BOOST_DESCRIBE_STRUCT(RunResult, (),
                       (verdict, message, explanation, rule, slips, diagnosis, may_be_memory_error,
-                       is_about_saves, context, by_real_clock, detail, states, fibers, acts, races,
-                       misuse, frames, last_news, backtrace, last_lines, warnings, remarks, output,
-                       hash, events, virtual_time, cpu_micros, real_micros, queued_micros,
-                       waited_micros, peak_kilobytes, stats, situations, next_deviations, tape,
-                       index, is_contradiction, is_about_operation, recording, chosen, story, seen,
-                       suspects, variables, why_no_variables, has_root_objects, occasions, places,
-                       evidence))
+                       is_about_saves, context, by_real_clock, detail, states, fibers,
+                       traced_outputs, races, misuse, frames, last_news, backtrace, last_lines,
+                       warnings, remarks, output, hash, events, virtual_time, cpu_micros,
+                       real_micros, queued_micros, waited_micros, peak_kilobytes, stats, situations,
+                       next_deviations, tape, index, is_contradiction, is_about_operation,
+                       recording, chosen, story, seen, suspects, variables, why_no_variables,
+                       has_root_objects, occasions, places, evidence))
 
 namespace {
 
@@ -88,7 +89,7 @@ void AddEvidence(World& world, const Failure& failure, RunResult* result) {
   const std::optional<std::string> timeouts = g_run_observers->timeouts.Describe(world.now());
   if (failure.verdict == Verdict::kLiveness && timeouts.has_value())
     result->diagnosis.seen.insert(result->diagnosis.seen.begin(), *timeouts);
-  result->acts = world.acts().Behind(failure);
+  result->traced_outputs = world.traced_outputs().Behind(failure);
   // Before a crash, the calls of a log (lab S) matter.
   result->last_news =
       LastNewsFor(failure, !failure.backtrace.empty() || result->is_about_saves, world);
@@ -170,7 +171,7 @@ std::vector<std::string*> TextsOf(RunResult* result) {
     for (viewer::ToldLine& event : *events) texts.push_back(&event.sentence);
   }
   for (Race& race : result->races) {
-    for (Origin& origin : race.act.origins)
+    for (Origin& origin : race.traced.origins)
       texts.insert(texts.end(), {&origin.fiber, &origin.note});
   }
   for (Origin& origin : result->misuse) texts.push_back(&origin.note);

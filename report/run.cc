@@ -181,10 +181,11 @@ RunResult Rehearse(RunOptions options, const RunBody& body) {
   return RunInChild(options, body);
 }
 
-// Sets the breakpoint at the last act of the report. Returns false if there is none.
-bool AimAtLastAct(const RunResult& result) {
-  if (result.acts.empty() || !result.frames.empty()) return false;
-  g_breakpoint = {result.acts.back().node, result.acts.back().origins.front().at};
+// Sets the breakpoint at the last traced output of the report. Returns false if there is none.
+bool AimAtLastOutput(const RunResult& result) {
+  if (result.traced_outputs.empty() || !result.frames.empty()) return false;
+  g_breakpoint = {result.traced_outputs.back().node,
+                  result.traced_outputs.back().origins.front().at};
   return true;
 }
 
@@ -296,7 +297,7 @@ void RunHere(const RunOptions& options, const RunBody& body) {
     std::fputs(FormatReport(result, "this run", options, "as you did").c_str(), stdout);
     return 1;
   });
-  child.Debug(/*stops_at_failure=*/HasDebugger() && !AimAtLastAct(rehearsal));
+  child.Debug(/*stops_at_failure=*/HasDebugger() && !AimAtLastOutput(rehearsal));
   g_breakpoint.stops_at_asserts = HasDebugger();
   child.Run(body);
 }

@@ -55,14 +55,14 @@ struct RunResult {
   BrokenRule rule;
   std::vector<Slip> slips;  // before the end of the run
   Diagnosis diagnosis;
-  bool may_be_memory_error = false;  // worth a run with AddressSanitizer
-  bool is_about_saves = false;       // the subject of the rule
-  std::string context;               // the beginning of the message that names the cluster
-  bool by_real_clock = false;        // as in Failure
-  std::vector<std::string> detail;   // further lines
-  std::vector<std::string> states;   // a table of the servers at the failure
-  std::vector<std::string> fibers;   // that have waited for long, if work has not ended
-  std::vector<Act> acts;             // whose code the report shows
+  bool may_be_memory_error = false;          // worth a run with AddressSanitizer
+  bool is_about_saves = false;               // the subject of the rule
+  std::string context;                       // the beginning of the message that names the cluster
+  bool by_real_clock = false;                // as in Failure
+  std::vector<std::string> detail;           // further lines
+  std::vector<std::string> states;           // a table of the servers at the failure
+  std::vector<std::string> fibers;           // that have waited for long, if work has not ended
+  std::vector<TracedOutput> traced_outputs;  // whose code the report shows
   std::vector<Race> races;
   std::vector<Origin> misuse;           // a mistake of C++, and its cause; also among the warnings
   std::vector<Frame> frames;            // of the backtrace

@@ -106,9 +106,9 @@ void RunRecorder::OnRace(const Race& race) {
                                     "The later access of a race."};
   if (is_full()) return;
   viewer::AddTable(recording_, kRacePins);
-  viewer::Facts(recording_, race.act.node)
+  viewer::Facts(recording_, race.traced.node)
       .Set(kRacePins, race.key, {.label = "data race", .is_firm = true});
-  recording_.Changed(race.act.node, viewer::Change::kRace, "has a data race");
+  recording_.Changed(race.traced.node, viewer::Change::kRace, "has a data race");
 }
 
 void RunRecorder::AfterOutputs(NodeId node) {

@@ -41,14 +41,15 @@ struct EventMark {
 // The facts about a failure, and a guess at its cause.
 struct Diagnosis {
   std::vector<std::string> seen = {};  // whole sentences that are certainly true
-  std::string step = {};           // the guess (report/guess.h); if it is empty, that of the rule
-  std::vector<int> servers = {};   // whose steps and events a report shows; the main one first
-  std::vector<int64_t> acts = {};  // a report shows the code behind these (world/acts.h)
+  std::string step = {};          // the guess (report/guess.h); if it is empty, that of the rule
+  std::vector<int> servers = {};  // whose steps and events a report shows; the main one first
+  std::vector<int64_t> traced_outputs =
+      {};                    // a report shows the code behind these (world/traced_outputs.h)
   Nanos until = kNever;      // the wrong result existed by then, so no later event is its cause
   StateObject object = {};   // that is wrong or stuck, if any
   bool is_complete = false;  // no Diagnoser may add to it
   // Events that the facts are about, the most important one first. They come before those
-  // of `acts`.
+  // of `traced_outputs`.
   std::vector<EventMark> marks = {};
   // The screen has room for one fact: this sentence, or by default the first item of
   // `seen`. It is empty if the facts only repeat messages, which the events show better.

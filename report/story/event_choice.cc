@@ -55,12 +55,12 @@ bool Fits(const Event& event, const EventMark& wanted, const Stream& stream) {
 }
 
 // A machine's clock advances with each turn of a fiber, so the time identifies the output.
-Mark MarkOfAct(const Act& act, const Stream& stream) {
+Mark MarkOfOutput(const TracedOutput& traced, const Stream& stream) {
   for (const Event* const event : stream.events) {
-    if (event->node != act.node) continue;
+    if (event->node != traced.node) continue;
     for (const Action& action : event->actions) {
-      if (action.at == act.at && action.kind == act.kind)
-        return {.event = event, .action = &action, .words = act.is_reworded ? act.what : ""};
+      if (action.at == traced.at && action.kind == traced.kind)
+        return {.event = event, .action = &action, .words = traced.is_reworded ? traced.what : ""};
     }
   }
   return {};
@@ -116,14 +116,15 @@ class Chooser {
     return {LastEventThat(stream_, [&](const Event& it) { return Fits(it, wanted, stream_); })};
   }
 
-  // Returns the acts that the sentence does not name. It names all acts of a contradiction, and
+  // Returns the outputs that the sentence does not name. It names all outputs of a contradiction, and
   // otherwise only the first one.
   Marks AddNamed() {
     for (const EventMark& wanted : diagnosis_.marks) Add(Rank::kNamed, Find(wanted));
-    std::vector<Act> acts = incident_.acts;
-    std::ranges::sort(acts, {}, &Act::rank);
+    std::vector<TracedOutput> traced_outputs = incident_.traced_outputs;
+    std::ranges::sort(traced_outputs, {}, &TracedOutput::rank);
     Marks marks;
-    for (const Act& act : acts) marks.push_back(MarkOfAct(act, stream_));
+    for (const TracedOutput& traced : traced_outputs)
+      marks.push_back(MarkOfOutput(traced, stream_));
     const bool is_contradiction = !incident_.lines.empty();
     Marks others;
     for (const Mark& mark : marks) {
@@ -196,11 +197,12 @@ class Chooser {
       if (chosen.is_named || chosen.rank == Rank::kStop)
         found.push_back(SendersOf(*chosen.event, stream_));
     }
-    for (const Act& act : incident_.acts) {
-      const Mark call = MarkOfAct(act, stream_);
+    for (const TracedOutput& traced : incident_.traced_outputs) {
+      const Mark call = MarkOfOutput(traced, stream_);
       if (!incident_.is_about_operation || call.event == nullptr) continue;
-      if (act.kind == Output::Kind::kSend) found.push_back(LostRepliesBefore(*call.event, stream_));
-      if (act.kind == Output::Kind::kReply && !clues_.knows_protocol)
+      if (traced.kind == Output::Kind::kSend)
+        found.push_back(LostRepliesBefore(*call.event, stream_));
+      if (traced.kind == Output::Kind::kReply && !clues_.knows_protocol)
         found.push_back(ChangesBefore(call, stream_));
     }
     for (const Marks& marks : found) {

@@ -115,13 +115,13 @@ class EventTeller {
 
   // ---- Saves and messages. ----
 
-  // Without a recorder, only the acts behind the failure have a place. That of a reply is a mere lock.
+  // Without a recorder, only the outputs behind the failure have a place. That of a reply is a mere lock.
   void AddPlacedRows(const Texts& texts, const Action& action, const Site& site) {
     AddRows(texts, site, &told_.rows);
     if (site.line != nullptr || action.kind == Output::Kind::kReply) return;
-    const std::vector<Act>& acts = story_.incident.acts;
-    for (size_t i = 0; i < acts.size(); ++i) {
-      if (acts[i].node == event_.node && acts[i].at == action.at)
+    const std::vector<TracedOutput>& traced_outputs = story_.incident.traced_outputs;
+    for (size_t i = 0; i < traced_outputs.size(); ++i) {
+      if (traced_outputs[i].node == event_.node && traced_outputs[i].at == action.at)
         told_.rows.back().act = static_cast<int>(i);
     }
   }

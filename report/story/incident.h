@@ -14,7 +14,7 @@
 
 #include "sim/failure.h"
 #include "sim/variable_events.h"
-#include "sim/world/acts.h"
+#include "sim/world/traced_outputs.h"
 
 namespace sim::variables {
 
@@ -25,10 +25,10 @@ struct Incident {
   bool has_stopped = false;    // the accused machine has not finished its last step
   bool is_about_saves = false;
   bool has_listing = false;         // its own, such as the operations that contradict each other
-  bool is_about_operation = false;  // its acts are the last calls of the accused operations
+  bool is_about_operation = false;  // its outputs are the last calls of the accused operations
   Verdict verdict = Verdict::kPass;
   Diagnosis diagnosis = {};
-  std::vector<Act> acts = {};
+  std::vector<TracedOutput> traced_outputs = {};
   std::vector<int64_t> lines = {};       // as in Failure
   std::vector<std::string> places = {};  // the source lines that its sentence names
   std::optional<BadIndex> bad_index = {};

@@ -107,10 +107,10 @@ void AddRow(const StoryRow& row, std::string quote, StoryLines* lines) {
 }
 
 // The judge has seen where an output came from, but only as addresses.
-void NameCodeOfActs(const std::vector<Act>& acts, StoryEvent* event) {
+void NameCodeOfOutputs(const std::vector<TracedOutput>& traced_outputs, StoryEvent* event) {
   for (StoryRow& row : event->rows) {
-    if (row.act < 0 || row.act >= std::ssize(acts)) continue;
-    const std::vector<CodeLine> lines = Symbolize(acts[row.act].origins.front().frames);
+    if (row.act < 0 || row.act >= std::ssize(traced_outputs)) continue;
+    const std::vector<CodeLine> lines = Symbolize(traced_outputs[row.act].origins.front().frames);
     if (!lines.empty()) row.code = {lines.front().name, lines.front().place};
   }
 }
@@ -158,7 +158,7 @@ void LayOutEvents(bool quotes, RunResult* result) {
   ReportSection further = {ReportSection::Kind::kEvents, "further events"};
   for (StoryEvent& event : events) {
     if (event.has_stopped) AddCrash(Symbolize(result->frames, CodeOf::kLab), &event);
-    NameCodeOfActs(result->acts, &event);
+    NameCodeOfOutputs(result->traced_outputs, &event);
     std::ranges::move(LinesOfEvent(event, source_at),
                       std::back_inserter(event.is_marked ? story.lines : further.lines));
   }

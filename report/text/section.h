@@ -71,7 +71,8 @@ struct StoryRow {
   StoryCode code = {};
   StoryCode caller = {};
   bool is_quoted = false;
-  int act = -1;  // the index of the one in RunResult::acts whose code still has to be looked up
+  int act =
+      -1;  // the index of the one in RunResult::traced_outputs whose code still has to be looked up
 };
 BOOST_DESCRIBE_STRUCT(StoryRow, (), (text, code, caller, is_quoted, act))
 

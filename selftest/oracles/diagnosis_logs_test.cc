@@ -181,7 +181,7 @@ TEST_F(Logs, AnEntryOutOfOrderShowsTheDeliveryBeforeIt) {
   const Diagnosis found =
       DiagnosisOf(scene(), sim::FailureOf(raft_rules::kApplyOrder), 0).value_or(Diagnosis());
   EXPECT_THAT(found.seen, testing::ElementsAre(HasSubstr("a snapshot through index 9")));
-  EXPECT_THAT(found.acts, testing::ElementsAre(7));
+  EXPECT_THAT(found.traced_outputs, testing::ElementsAre(7));
 }
 
 TEST_F(Logs, NoCommitAndNoApply) {
@@ -323,9 +323,9 @@ TEST_F(Logs, ALeaderCrashesAtTheHeartbeatAfterARefusal) {
 TEST_F(Logs, AWrongRefusalShowsTheCodeOfThatReply) {
   CommitWithoutN2();
   Beat(calm_, {.reply = {.term = 1}});
-  // The last act is the arrival of that reply.
-  EXPECT_THAT(HealthOf(scene()).blocked.value_or(Diagnosis()).acts,
-              testing::ElementsAre(acts_ - 1));
+  // The last traced output is the arrival of that reply.
+  EXPECT_THAT(HealthOf(scene()).blocked.value_or(Diagnosis()).traced_outputs,
+              testing::ElementsAre(traced_outputs_ - 1));
 }
 
 TEST_F(Logs, StartAppendsNothing) {

@@ -53,7 +53,7 @@ class Script : public ::testing::Test {
     for (int state = 0; state <= static_cast<int>(last); ++state) {
       now_ += kMilli / 10;
       call.state = static_cast<labrpc::Call::State>(state);
-      digest_.Moved(call, reader_, now_, ++acts_);
+      digest_.Moved(call, reader_, now_, ++traced_outputs_);
     }
   }
 
@@ -137,7 +137,7 @@ class Script : public ::testing::Test {
   Digest digest_{kServers, /*steady=*/true};
   Nanos now_ = 0;
   uint64_t calls_ = 0;
-  int64_t acts_ = 0;
+  int64_t traced_outputs_ = 0;
   bool steady_ = false;
   bool is_linked_ = true;
   std::optional<raft::Members> members_;

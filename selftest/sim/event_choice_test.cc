@@ -69,9 +69,9 @@ class EventChoice : public testing::Test {
   // The failure is about this reply.
   void Replies(Event& event) {
     event.actions = {{.kind = Output::Kind::kReply, .at = event.moment.at}};
-    incident_.acts.push_back({.at = event.moment.at,
-                              .kind = Output::Kind::kReply,
-                              .rank = static_cast<int>(incident_.acts.size())});
+    incident_.traced_outputs.push_back({.at = event.moment.at,
+                                        .kind = Output::Kind::kReply,
+                                        .rank = static_cast<int>(incident_.traced_outputs.size())});
   }
 
   // The events of the screen, in the order of rank.
@@ -239,7 +239,7 @@ TEST_F(EventChoice, AnAccusedOperationHasItsOwnLostReplies) {
   OfCall(0, kLostCall, 2);
   OfCall(0, kLostCall, 3);  // has reached no server
   Sends(OfCall(0, kTimer, 0), "last try");
-  incident_.acts = {{.at = 7}};
+  incident_.traced_outputs = {{.at = 7}};
   EXPECT_THAT(Background(), IsEmpty());
   incident_.is_about_operation = true;
   EXPECT_THAT(Background(), ElementsAre(5, 4));

@@ -51,7 +51,8 @@ void Evidence::AddRace(Trace& trace, NodeId node, Output& output) {
   lines_of_races.push_back(trace.last_line());
   races.push_back(
       {.key = std::move(output.bytes),
-       .act = {.at = output.at, .node = node, .what = "", .origins = std::move(output.origins)}});
+       .traced = {
+           .at = output.at, .node = node, .what = "", .origins = std::move(output.origins)}});
   trace.observers().Tell(&Observer::OnRace, races.back());
 }
 
@@ -89,10 +90,11 @@ std::string Evidence::NameOf(NodeId node) const {
   return name != names_.end() ? name->second : absl::StrCat("n", node);
 }
 
-std::vector<std::string> Evidence::DescribeTurnsBetween(const std::vector<Act>& shown) const {
+std::vector<std::string> Evidence::DescribeTurnsBetween(
+    const std::vector<TracedOutput>& shown) const {
   std::map<std::string_view, std::string> last;
   for (const Turn& turn : turns_) {
-    if (std::ranges::count(shown, turn.node, &Act::node) == 0) continue;
+    if (std::ranges::count(shown, turn.node, &TracedOutput::node) == 0) continue;
     if (turn.at <= shown.front().at || turn.at >= shown.back().at) continue;
     last[turn.what] = absl::StrFormat("%s %s at %.3f s.", NameOf(turn.node), turn.what,
                                       static_cast<double>(turn.at) / 1e9);

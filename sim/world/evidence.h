@@ -15,15 +15,15 @@
 
 #include "sim/border.h"
 #include "sim/warning.h"
-#include "sim/world/acts.h"
 #include "sim/world/trace.h"
+#include "sim/world/traced_outputs.h"
 
 namespace sim {
 
 class Evidence {
  public:
   // The functions of World with the same names explain these fields.
-  Acts acts;
+  TracedOutputs traced_outputs;
   std::vector<Race> races;
   std::vector<int64_t> lines_of_races;
   Output misuse;
@@ -54,8 +54,8 @@ class Evidence {
 
   // Notes that a machine has restarted, or has saved a snapshot. `what` must be a literal.
   void AddTurn(Nanos at, NodeId node, const char* what) { turns_.push_back({at, node, what}); }
-  // A sentence for the last turn of each kind between these acts, on their machines.
-  std::vector<std::string> DescribeTurnsBetween(const std::vector<Act>& shown) const;
+  // A sentence for the last turn of each kind between these outputs, on their machines.
+  std::vector<std::string> DescribeTurnsBetween(const std::vector<TracedOutput>& shown) const;
 
  private:
   struct Turn {

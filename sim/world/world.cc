@@ -156,11 +156,11 @@ void World::StepNode(NodeId id) {
   node.busy_until = result.clock;
   for (Output& output : result.outputs) {
     if (output.kind <= Output::Kind::kEvent) {
-      evidence_.acts.Begin(id, output, trace_.last_line() + 1);
+      evidence_.traced_outputs.Begin(id, output, trace_.last_line() + 1);
       observers().Tell(&Observer::OnOutput, id, output);
     }
     const bool goes_on = HandleOutput(id, output);
-    evidence_.acts.End(trace_.last_line());
+    evidence_.traced_outputs.End(trace_.last_line());
     if (!goes_on) return;
   }
   observers().Tell(&Observer::AfterOutputs, id);

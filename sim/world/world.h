@@ -28,11 +28,11 @@
 #include "sim/choices.h"
 #include "sim/machine.h"
 #include "sim/rules.h"
-#include "sim/world/acts.h"
 #include "sim/world/evidence.h"
 #include "sim/world/host.h"
 #include "sim/world/observer.h"
 #include "sim/world/trace.h"
+#include "sim/world/traced_outputs.h"
 
 namespace viewer {
 class Recording;
@@ -98,7 +98,7 @@ class World {
   Observers& observers() { return trace_.observers(); }
   Evidence& evidence() { return evidence_; }
   // Empty in a run without a log.
-  const Acts& acts() const { return evidence_.acts; }
+  const TracedOutputs& traced_outputs() const { return evidence_.traced_outputs; }
   // One for each mistake, and the line of the trace that tells it.
   const std::vector<Race>& races() const { return evidence_.races; }
   const std::vector<int64_t>& lines_of_races() const { return evidence_.lines_of_races; }

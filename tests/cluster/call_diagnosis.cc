@@ -67,7 +67,7 @@ void AddMethod(const CallJournal& journal, const Entries& calls, sim::Diagnosis*
                       NameOf(journal, last.from), shown::Name(last.method), Times(count),
                       last.sent_at - first > kRecent ? ", recently on" : " on", ServerNames(called),
                       shown::Time(last.sent_at), shown::Fields(last.args));
-  diagnosis->acts.push_back(calls.back()->request_act);
+  diagnosis->traced_outputs.push_back(calls.back()->request_output);
   // The rarest answer is mostly the leader's.
   std::map<std::string, int> counts;
   for (const auto& [server, entry] : answers) ++counts[entry->call.reply];
@@ -79,7 +79,7 @@ void AddMethod(const CallJournal& journal, const Entries& calls, sim::Diagnosis*
   diagnosis->seen.push_back(absl::StrFormat("%s The last reply from n%d was %s.", sentence,
                                             rarest->first,
                                             shown::Fields(rarest->second->call.reply)));
-  diagnosis->acts.push_back(rarest->second->reply_act);
+  diagnosis->traced_outputs.push_back(rarest->second->reply_output);
 }
 
 // The oldest request that a running server has not answered for a long time, or null.
@@ -105,7 +105,7 @@ void AddFinished(const CallJournal& journal, const ClientWork& work, sim::Diagno
     diagnosis->seen.push_back(
         absl::StrFormat("During %s, the client made %s and received no reply.", work.name,
                         Counted(calls.size(), "call")));
-    if (!calls.empty()) diagnosis->acts.push_back(calls.back()->request_act);
+    if (!calls.empty()) diagnosis->traced_outputs.push_back(calls.back()->request_output);
     diagnosis->servers.insert(diagnosis->servers.begin(), work.node);
     return;
   }
@@ -116,7 +116,8 @@ void AddFinished(const CallJournal& journal, const ClientWork& work, sim::Diagno
       work.name, Times(calls.size()),
       lost > 0 ? absl::StrCat(", and ", lost, " of the replies did not reach it") : "", call.to,
       shown::Fields(call.reply), shown::Fields(call.args)));
-  diagnosis->acts.insert(diagnosis->acts.begin(), {last->reply_act, last->request_act});
+  diagnosis->traced_outputs.insert(diagnosis->traced_outputs.begin(),
+                                   {last->reply_output, last->request_output});
   diagnosis->servers.insert(diagnosis->servers.begin(), {call.to, work.node});
 }
 
@@ -236,7 +237,7 @@ sim::Diagnosis DescribeOpenRequests(const CallJournal& journal, sim::NodeId node
                                    shown::Time(open.back()->arrived_at), node,
                                    shown::Name(call.method), call.from, shown::Fields(call.args))},
           .servers = {node},
-          .acts = {open.back()->request_act},
+          .traced_outputs = {open.back()->request_output},
           .summary = ""};
 }
 
@@ -251,7 +252,7 @@ sim::Diagnosis DescribeSpeed(const CallJournal& journal, size_t operations) {
       .seen = {absl::StrFormat(
           "On average, the servers handled %.1f calls per operation, and spent %.1f ms on them.",
           static_cast<double>(calls.size()) / count, in_servers / count)},
-      .acts = {calls.back()->request_act, calls.back()->reply_act}};
+      .traced_outputs = {calls.back()->request_output, calls.back()->reply_output}};
 }
 
 }  // namespace tests

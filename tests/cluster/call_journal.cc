@@ -25,7 +25,7 @@ void CallJournal::Observe(const labrpc::Call& call) {
   }
   if (!is_kept_ || call.duplicate) return;
   if (call.state == kRequestSent) {
-    entries_.push_back({.call = call, .request_act = world_.acts().current()});
+    entries_.push_back({.call = call, .request_output = world_.traced_outputs().current()});
     for (bytes_ += BytesOf(call); bytes_ > kMostBytes; entries_.pop_front()) {
       bytes_ -= BytesOf(entries_.front().call);
       dropped_ = entries_.front().call.sent_at;
@@ -41,7 +41,7 @@ void CallJournal::Observe(const labrpc::Call& call) {
   bytes_ += call.reply.size();
   entry->call.reply = call.reply;
   entry->answered_at = world_.now();
-  entry->reply_act = world_.acts().current();
+  entry->reply_output = world_.traced_outputs().current();
 }
 
 CallJournal::Entries CallJournal::Find(sim::Nanos since,

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The calls of a run, with their times and the acts behind them. The journal only copies bytes, and
+// The calls of a run, with their times and the outputs behind them. The journal only copies bytes, and
 // knows no protocol. Reports read it (call_diagnosis.h).
 
 #ifndef RAFTLAB_TESTS_CLUSTER_CALL_JOURNAL_H_
@@ -24,8 +24,8 @@ class CallJournal {
     sim::Nanos arrived_at = sim::kNever;
     sim::Nanos answered_at = sim::kNever;
     sim::Nanos heard_at = sim::kNever;  // the answer has reached the caller
-    int64_t request_act = sim::Acts::kNone;
-    int64_t reply_act = sim::Acts::kNone;
+    int64_t request_output = sim::TracedOutputs::kNone;
+    int64_t reply_output = sim::TracedOutputs::kNone;
 
     bool is_answered() const { return answered_at != sim::kNever; }
     bool is_heard() const { return heard_at != sim::kNever; }

@@ -69,7 +69,7 @@ sim::RunResult EndedByFinding(const sim::Rule& rule, const sim::RunResult& resul
   sim::Warning finding;
   if (rule.id == sim::run_rules::kNoRace.id) {
     finding = sim::WarningOfRace(result.races.front());
-    ended.virtual_time = result.races.front().act.at;
+    ended.virtual_time = result.races.front().traced.at;
     ended.has_root_objects = result.has_root_objects;  // a repeat can name the variable
     ended.races.erase(ended.races.begin());            // the report mentions the others
   } else {

@@ -18,7 +18,7 @@ namespace {
 
 using mapreduce::Action;
 
-int64_t CurrentAct() { return sim::World::Current().acts().current(); }
+int64_t CurrentOutput() { return sim::World::Current().traced_outputs().current(); }
 
 // The worker's `attempt` is about to replace the file with this name.
 void NoteCollision(JobState* job, const std::string& name, const Attempt* attempt) {
@@ -27,7 +27,7 @@ void NoteCollision(JobState* job, const std::string& name, const Attempt* attemp
   if (job->collision.has_value() || !replaces_attempt || attempt == nullptr) return;
   const bool are_maps = old->attempt->task.kind == Task::kMap && attempt->task.kind == Task::kMap;
   if (are_maps && old->attempt->task != attempt->task)
-    job->collision = {name, old->attempt->task, attempt->task, {CurrentAct(), old->act}};
+    job->collision = {name, old->attempt->task, attempt->task, {CurrentOutput(), old->traced}};
 }
 
 // Returns false if a Rename or a Remove finds no file.
@@ -37,7 +37,7 @@ bool ChangeFiles(JobState* job, sim::NodeId node, const mapreduce::Request& requ
     auto moved = job->files.extract(request.name);
     if (moved.empty()) return false;
     NoteCollision(job, request.text, moved.mapped().attempt);
-    moved.mapped().act = CurrentAct();
+    moved.mapped().traced = CurrentOutput();
     job->files[request.text] = std::move(moved.mapped());
     return true;
   }
@@ -46,7 +46,7 @@ bool ChangeFiles(JobState* job, sim::NodeId node, const mapreduce::Request& requ
   const auto [entry, is_new] = job->files.try_emplace(request.name);
   SharedFile& file = entry->second;
   if (request.action == Action::kCreate) {
-    file = {.act = CurrentAct()};
+    file = {.traced = CurrentOutput()};
   } else {
     file.is_mixed |= is_new ? request.action == Action::kExtend : file.attempt != attempt;
     file.text += request.text;

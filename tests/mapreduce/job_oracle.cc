@@ -140,9 +140,9 @@ void CheckOpenCalls(const JobState& job, sim::NodeId node) {
 }
 
 void CheckBeforeChange(const JobState& job, sim::NodeId node, const mapreduce::Request& request) {
-  sim::World::Current().evidence().acts.Reword(request.action == Action::kRename
-                                                   ? "renames a file to " + InQuotes(request.text)
-                                                   : "changes the file " + InQuotes(request.name));
+  sim::World::Current().evidence().traced_outputs.Reword(
+      request.action == Action::kRename ? "renames a file to " + InQuotes(request.text)
+                                        : "changes the file " + InQuotes(request.name));
   for (const std::string& name : {request.name, TargetOf(request)}) {
     if (job.workload.MapOf(name).has_value()) {
       Break(mapreduce_rules::kInputsStay,
@@ -182,8 +182,8 @@ void CheckAfterChange(const JobState& job, sim::NodeId node, const mapreduce::Re
 }
 
 Task CheckCall(const JobState& job, sim::NodeId node, const mapreduce::Request& request) {
-  sim::World::Current().evidence().acts.Reword(request.action == Action::kMap ? "calls Map()"
-                                                                              : "calls Reduce()");
+  sim::World::Current().evidence().traced_outputs.Reword(
+      request.action == Action::kMap ? "calls Map()" : "calls Reduce()");
   if (node == mapreduce::kCoordinatorNode) {
     Break(mapreduce_rules::kWork, "the coordinator calls Map or Reduce");
   }

@@ -46,8 +46,8 @@ struct SharedFile {
   const Attempt* attempt = nullptr;  // the writer's, if it has one
   bool is_partial = false;           // a further piece of a Write or an Append is missing
   bool is_mixed = false;             // more than one attempt has written under this name
-  // The act that gave the file its name (sim/world/acts.h).
-  int64_t act = -1;
+  // The act that gave the file its name (sim/world/traced_outputs.h).
+  int64_t traced = -1;
 };
 
 struct JobMachine {
@@ -87,7 +87,7 @@ struct JobState {
     std::string name;
     Task first;
     Task second;
-    std::vector<int64_t> acts;  // that gave the two files this name
+    std::vector<int64_t> traced_outputs;  // that gave the two files this name
   };
   std::optional<Collision> collision;
   std::deque<Attempt> attempts;

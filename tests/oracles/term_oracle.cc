@@ -71,7 +71,8 @@ void TermOracle::Answered(const Answer& answer, Moment now) {
           {.citation = "A server adopts a newer term first, and then replies with it (Figure 2, "
                        "Rules for All Servers, rule 2)."});
       // The test may fail for it much later.
-      old_reply_->diagnosis = {.acts = {world_.acts().current()}, .is_complete = true};
+      old_reply_->diagnosis = {.traced_outputs = {world_.traced_outputs().current()},
+                               .is_complete = true};
       world_.Warn(sim::kJudge, {.text = old_reply_->WholeMessage(),
                                 .subject = absl::StrFormat("old term in %s", answer.method)});
     }

@@ -95,7 +95,7 @@ class PaxosCluster {
 
  private:
   struct SentLearn {
-    int64_t act = sim::Acts::kNone;
+    int64_t traced = sim::TracedOutputs::kNone;
     sim::EventMark end;  // its reply or its failure
   };
 

@@ -29,7 +29,7 @@ void PaxosCluster::FailForSilence(const sim::Rule& rule, int server, int64_t slo
   }
   if (const auto learn = last_learns_.find({server, slot}); learn != last_learns_.end()) {
     failure.diagnosis.marks = {learn->second.end};
-    failure.diagnosis.acts = {learn->second.act};
+    failure.diagnosis.traced_outputs = {learn->second.traced};
   }
   oracle_.set_last_slot(slot);
   if (failure.diagnosis.seen.empty()) {
@@ -63,7 +63,7 @@ void PaxosCluster::NoteLearn(const labrpc::Call& call) {
   if (!world.options().verbose || !leaves || call.method != "Paxos.Learn") return;
   const int64_t slot =
       labgob::Decode<paxos::LearnArgs>(call.args).value_or(paxos::LearnArgs()).slot;
-  last_learns_[{call.to, slot}] = {world.acts().current(),
+  last_learns_[{call.to, slot}] = {world.traced_outputs().current(),
                                    {call.from, sim::EventMark::On::kReply, call.id}};
 }
 

@@ -151,7 +151,7 @@ void Cluster::HandleMessage(const labrpc::Call& call) {
   installs_ += IsRequest(call, kInstallSnapshot);
   if (IsRequest(call, kAppendEntries)) has_sent_heartbeat_ = true;
   if (messages_.other_rules() == nullptr) {
-    digest_->Moved(call, messages_.reader(), world().now(), world().acts().current());
+    digest_->Moved(call, messages_.reader(), world().now(), world().traced_outputs().current());
     if (!options_.service_config.has_value()) situations_->Moved(call, messages_.reader());
   }
   if (!runs_raft() || options_.service_states) calls_.Observe(call);
@@ -189,7 +189,7 @@ void Cluster::HandleApplied(int server, const std::string& bytes) {
   const NodeId node = NodeOf(server);
   if (!applies_.Applied(node, *msg)) return;
   messages_.Applied(node, *msg);
-  digest_->Applied(node, *msg, world().now(), world().acts().current());
+  digest_->Applied(node, *msg, world().now(), world().traced_outputs().current());
   situations_->Applied(node, *msg);
   if (options_.service_config.has_value()) return messages_.Offered(node, msg->index);
   if (msg->kind != raft::ApplyMsg::Kind::kSnapshot) last_entries_[Index(server)] = msg->index;

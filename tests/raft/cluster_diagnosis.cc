@@ -45,8 +45,8 @@ std::string CellsOf(const Standing& standing, int servers, int64_t applied, bool
 Standing AsLastShown(Standing standing, const diagnosis::Digest& digest, sim::NodeId node,
                      sim::Nanos now) {
   const diagnosis::Life& life = digest[node];
-  const diagnosis::Act& act = digest.last_act();
-  const bool is_replying = act.is_reply && act.node == node && act.at == now;
+  const diagnosis::LastMessage& traced = digest.last_message();
+  const bool is_replying = traced.is_reply && traced.node == node && traced.at == now;
   if (is_replying && life.unread == diagnosis::kNotYet && life.term > 0) standing.term = life.term;
   const auto stood = std::ranges::find_if(digest.rounds(), [&](const diagnosis::Round& round) {
     return round.candidate == node && round.term == standing.term &&
@@ -169,8 +169,8 @@ void Cluster::AddFacts(bool is_late, sim::Diagnosis* diagnosis) const {
   }
   for (int server = 0; server < size(); ++server) {
     if (std::ranges::count(diagnosis->servers, NodeOf(server)) == 0) continue;
-    const std::vector<sim::Act> whole_past = {{.node = NodeOf(server)},
-                                              {.at = diagnosis->until, .node = NodeOf(server)}};
+    const std::vector<sim::TracedOutput> whole_past = {
+        {.node = NodeOf(server)}, {.at = diagnosis->until, .node = NodeOf(server)}};
     for (std::string& turn : world().evidence().DescribeTurnsBetween(whole_past))
       diagnosis->seen.push_back(std::move(turn));
   }

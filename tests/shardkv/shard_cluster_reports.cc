@@ -44,8 +44,8 @@ void AddCallsOfMove(const GroupHistory& past, const ShardMove& move, sim::Diagno
     return it->is_answered() &&
            std::tie(it->call.from, it->call.method) == std::tie(first.from, first.method);
   });
-  diagnosis->acts = {calls.front()->request_act};
-  if (answered != calls.end()) diagnosis->acts.push_back((*answered)->reply_act);
+  diagnosis->traced_outputs = {calls.front()->request_output};
+  if (answered != calls.end()) diagnosis->traced_outputs.push_back((*answered)->reply_output);
 }
 
 }  // namespace
@@ -193,7 +193,7 @@ sim::Diagnosis ShardCluster::DiagnoseLateness(const ClientWork& late, const std:
     return diagnosis;
   }
   // The clerk and the handler do their part, so their lines would only distract.
-  diagnosis.acts.clear();
+  diagnosis.traced_outputs.clear();
   AddGroupBehind(&diagnosis);
   const sim::NodeId last = refusals.back()->call.to;
   const sim::NodeId server = group(GroupOf(last)).Health().leader.value_or(last);

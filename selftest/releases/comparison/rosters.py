@@ -15,7 +15,7 @@ from syllabus import Assignment, Syllabus
 from handout.files import write_files
 
 _LABELS = ["Lab ", "Project ", "HW", "Homework #", "Assignment ", "Programming Assignment ", "PA", "MP", "P", "Week ",
-           "UsageError Set ", "Exercise ", "Praktikum ", "TP", "CS 451 Lab ", "0"]
+           "Problem Set ", "Exercise ", "Praktikum ", "TP", "CS 451 Lab ", "0"]
 _TITLES = ["{name}", "{upper}", "{label}: {name}", "{label} - {name}", "{label} {name}", "{label}. {name}",
            "[{label}] {name}", "{name} ({label})", "{name} - {label}", "{name} lab", "{name} (autograded)",
            "Lab {key}", "lab{key}: {name}", "{name} ({key})", "{label}"]

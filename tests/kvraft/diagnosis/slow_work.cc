@@ -42,7 +42,7 @@ Wait WaitInServer(const CallJournal::Entry& call, const ApplyTimes& applies) {
       {.seen = {absl::StrFormat("n%d replied after %s, %s.", call.call.to, Millis(length), reason)},
        .step = is_late_reply ? clerk_guesses::kSlowHandler.Text() : "",
        .servers = {call.call.to},
-       .acts = {call.reply_act}}};
+       .traced_outputs = {call.reply_output}}};
 }
 
 Wait WaitInClerk(const CallJournal::Entry& next, Nanos since) {
@@ -52,7 +52,7 @@ Wait WaitInClerk(const CallJournal::Entry& next, Nanos since) {
                                     next.call.to)},
            .step = clerk_guesses::kSlowClerk.Text(),
            .servers = {next.call.from},
-           .acts = {next.request_act}}};
+           .traced_outputs = {next.request_output}}};
 }
 
 }  // namespace

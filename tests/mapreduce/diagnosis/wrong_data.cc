@@ -40,7 +40,7 @@ std::optional<sim::Diagnosis> FindFlaw(const JobState& job, sim::NodeId reader,
   sim::Diagnosis diagnosis =
       FindOpenMap(job).value_or(sim::Diagnosis{.step = guesses::kPartialFile.Text()});
   if (file.is_mixed) diagnosis = {.step = guesses::kPartialFile.Text()};
-  if (diagnosis.marks.empty()) diagnosis.acts = {file.act};
+  if (diagnosis.marks.empty()) diagnosis.traced_outputs = {file.traced};
   if (diagnosis.seen.empty() && file.attempt != nullptr) {
     AddAttempts(job, file.attempt->task, &diagnosis);
   }
@@ -198,7 +198,7 @@ sim::Diagnosis DiagnoseValues(const JobState& job, sim::NodeId worker,
                                      InQuotes(collision->name), collision->first.Name(),
                                      collision->second.Name())},
             .step = guesses::kSharedName.Text(),
-            .acts = collision->acts};
+            .traced_outputs = collision->traced_outputs};
   }
   const auto& right = job.workload.keys().at(request.name).values;
   for (const std::string& value : request.values) {

@@ -120,7 +120,7 @@ Found FindSlowFollower(const Scene& scene) {
                                         follower, *leader, last.through, office.log_end.value())},
                      .step = guesses::kNoEntries.Text(),
                      .servers = {*leader, follower},
-                     .acts = {last.request_act}};
+                     .traced_outputs = {last.request_output}};
   }
   return std::nullopt;
 }

@@ -36,7 +36,7 @@ Found ExplainSuccessor(const Scene& scene, const SeenCall& order) {
                                         voter, successor)},
                      .step = guesses::kRefusedSuccessor.Text(),
                      .servers = {voter, successor},
-                     .acts = {call.reply_act}};
+                     .traced_outputs = {call.reply_output}};
   }
   return std::nullopt;
 }

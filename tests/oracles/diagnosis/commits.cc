@@ -79,7 +79,7 @@ Found FindBlockedCommit(const Scene& scene, NodeId leader) {
                            leader, stored.index, office.commit.value())},
         .step = guesses::kNoLeaderCommit.Text(),
         .servers = {leader},
-        .acts = {last.request_act}};
+        .traced_outputs = {last.request_output}};
   }
   const bool needs_own_copy = !scene.IsMajority({stored.followers.begin(), stored.followers.end()});
   const bool resends = last.rpc == Rpc::kAppend && last.position.index < stored.index &&

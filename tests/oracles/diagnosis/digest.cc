@@ -51,12 +51,12 @@ void Digest::Booted(NodeId node, int64_t snapshot_index, Nanos now, bool has_sna
   life.applied.Raise(snapshot_index, now);
 }
 
-void Digest::Applied(NodeId node, const raft::ApplyMsg& msg, Nanos now, int64_t act) {
+void Digest::Applied(NodeId node, const raft::ApplyMsg& msg, Nanos now, int64_t traced) {
   Life& life = lives_[node];
   if (!life.is_applied_known() && msg.kind != raft::ApplyMsg::Kind::kSnapshot) {
     life.restart.snapshot = msg.index - 1;
   }
-  life.last_apply_act = act;
+  life.last_apply_act = traced;
   life.applied.Raise(msg.index, now);
   life.last_applied_kind = msg.kind;
   if (msg.kind == raft::ApplyMsg::Kind::kSnapshot) Compacted(node, msg.index);

@@ -23,7 +23,7 @@
 #include "raft/members.h"
 #include "raft/program.h"
 #include "sim/border.h"
-#include "sim/world/acts.h"
+#include "sim/world/traced_outputs.h"
 #include "tests/oracles/log_oracle.h"
 #include "tests/oracles/seen_messages.h"
 #include "tests/oracles/servers.h"
@@ -75,8 +75,8 @@ struct SeenCall {
   Nanos returned = kNotYet;  // the reply has reached the caller
   SeenReply reply = {};
   std::string refusal = {};  // the bytes of a reply that refuses entries
-  int64_t request_act = sim::Acts::kNone;
-  int64_t reply_act = sim::Acts::kNone;
+  int64_t request_output = sim::TracedOutputs::kNone;
+  int64_t reply_output = sim::TracedOutputs::kNone;
   int64_t sent_prev_log_term = 0;  // as in SeenAppend
 
   bool has_term_at_index_zero() const { return position.index == 0 && sent_prev_log_term > 0; }
@@ -169,7 +169,7 @@ struct Round {
   int64_t term = 0;
   Position log_end = {};
   Nanos began = 0;
-  int64_t act = sim::Acts::kNone;  // of its first request
+  int64_t traced = sim::TracedOutputs::kNone;  // of its first request
   std::map<NodeId, SeenCall> asked = {};
   Nanos led = kNotYet;            // its first call as leader of this term
   Nanos denied = kNotYet;         // its last word that it does not lead this term
@@ -231,7 +231,7 @@ struct Life {
   Rise applied;
   int64_t compacted = 0;  // its log begins after this index, or later
   std::optional<raft::ApplyMsg::Kind> last_applied_kind;
-  int64_t last_apply_act = -1;           // as in sim/world/acts.h
+  int64_t last_apply_act = -1;           // as in sim/world/traced_outputs.h
   std::array<Streak, kRpcs> unanswered;  // by Rpc: requests that have arrived since its last reply
   Nanos own_call = kNotYet;              // its last RPC of a student's own
 
@@ -239,7 +239,7 @@ struct Life {
 };
 
 // The last message that has left a server.
-struct Act {
+struct LastMessage {
   bool is_reply = false;
   NodeId node = 0;
   NodeId other = 0;  // the receiver
@@ -254,10 +254,10 @@ class Digest {
 
   // REQUIRES: called whenever a message between servers leaves or arrives.
   void Moved(const labrpc::Call& call, MessageReader& reader, Nanos now,
-             int64_t act = sim::Acts::kNone);
+             int64_t traced = sim::TracedOutputs::kNone);
   // The index of a service's snapshot is unknown, and given as 0.
   void Booted(NodeId node, int64_t snapshot_index, Nanos now, bool has_snapshot = false);
-  void Applied(NodeId node, const raft::ApplyMsg& msg, Nanos now, int64_t act = -1);
+  void Applied(NodeId node, const raft::ApplyMsg& msg, Nanos now, int64_t traced = -1);
   void Compacted(NodeId node, int64_t index);
   // The answers of GetState(), Start(), TransferLeadership(), and of a change of the members.
   void Says(NodeId node, int64_t term, bool leads, Nanos now);
@@ -275,14 +275,14 @@ class Digest {
   std::set<NodeId> VotesOf(NodeId voter, int64_t term) const;
   // The members entries that leaders have sent, by index.
   const std::map<int64_t, raft::Members>& members() const { return members_; }
-  const Act& last_act() const { return last_act_; }
+  const LastMessage& last_message() const { return last_message_; }
   const std::array<int64_t, kRpcs>& calls() const { return calls_; }  // their number, by Rpc
   bool has_seen_call() const { return has_seen_call_; }               // of any method
   int64_t commands() const { return commands_; }                      // that leaders have taken
 
  private:
   void RequestLeft(const labrpc::Call& call, Rpc rpc, MessageReader& reader, Nanos now,
-                   int64_t act);
+                   int64_t traced);
   void VoteLeft(SeenCall call, const SeenVote& vote);
   void AppendLeft(SeenCall call, const SeenAppend& append);
   void LeaderCalled(SeenCall call);
@@ -308,7 +308,7 @@ class Digest {
   Nanos rounds_since_ = 0;
   std::set<std::tuple<int64_t, NodeId, NodeId>> votes_;  // term, voter, candidate
   std::map<int64_t, raft::Members> members_;
-  Act last_act_;
+  LastMessage last_message_;
   std::array<int64_t, kRpcs> calls_ = {};
   bool has_seen_call_ = false;
   int64_t commands_ = 0;

@@ -47,7 +47,7 @@ std::optional<Rpc> RpcOf(const labrpc::Call& call, bool steady) {
   return std::nullopt;
 }
 
-void Digest::Moved(const labrpc::Call& call, MessageReader& reader, Nanos now, int64_t act) {
+void Digest::Moved(const labrpc::Call& call, MessageReader& reader, Nanos now, int64_t traced) {
   has_seen_call_ = true;
   const std::optional<Rpc> rpc = RpcOf(call, steady_);
   if (!rpc.has_value()) {
@@ -56,7 +56,7 @@ void Digest::Moved(const labrpc::Call& call, MessageReader& reader, Nanos now, i
     return;
   }
   if (call.state == labrpc::Call::State::kRequestSent)
-    return RequestLeft(call, *rpc, reader, now, act);
+    return RequestLeft(call, *rpc, reader, now, traced);
   if (call.state == labrpc::Call::State::kHandling) return Arrived(call, *rpc, now);
   SeenCall* exchange = Find(call, *rpc);
   if (exchange == nullptr) UnknownReplyMoved(call, *rpc, reader, now);
@@ -64,10 +64,10 @@ void Digest::Moved(const labrpc::Call& call, MessageReader& reader, Nanos now, i
     if (exchange != nullptr && exchange->replied != kNotYet) Returned(*exchange, now);
     return;
   }
-  last_act_ = {.is_reply = true, .node = call.to, .other = call.from, .rpc = *rpc, .at = now};
+  last_message_ = {.is_reply = true, .node = call.to, .other = call.from, .rpc = *rpc, .at = now};
   lives_[call.to].unanswered[static_cast<size_t>(*rpc)] = {};
   if (exchange == nullptr) return;
-  exchange->reply_act = act;
+  exchange->reply_output = traced;
   exchange->reply = ReplyIn(call, *rpc, exchange->term, reader);
   if (*rpc == Rpc::kAppend && !exchange->reply.yes) exchange->refusal = call.reply;
   Replied(*exchange, now);
@@ -102,11 +102,15 @@ std::set<NodeId> Digest::VotesOf(NodeId voter, int64_t term) const {
 }
 
 void Digest::RequestLeft(const labrpc::Call& call, Rpc rpc, MessageReader& reader, Nanos now,
-                         int64_t act) {
-  last_act_ = {.is_reply = false, .node = call.from, .other = call.to, .rpc = rpc, .at = now};
+                         int64_t traced) {
+  last_message_ = {.is_reply = false, .node = call.from, .other = call.to, .rpc = rpc, .at = now};
   ++calls_[static_cast<size_t>(rpc)];
-  SeenCall exchange{
-      .id = call.id, .rpc = rpc, .from = call.from, .to = call.to, .sent = now, .request_act = act};
+  SeenCall exchange{.id = call.id,
+                    .rpc = rpc,
+                    .from = call.from,
+                    .to = call.to,
+                    .sent = now,
+                    .request_output = traced};
   if (rpc == Rpc::kAppend) return AppendLeft(exchange, *reader.Append(call.args));
   if (rpc == Rpc::kPreVote) return VoteLeft(exchange, reader.PreVote(call.args));
   if (IsElection(rpc)) return VoteLeft(exchange, reader.Vote(call.args));
@@ -148,7 +152,7 @@ void Digest::VoteLeft(SeenCall call, const SeenVote& vote) {
               .term = call.term,
               .log_end = call.position,
               .began = call.sent,
-              .act = call.request_act,
+              .traced = call.request_output,
               .asked = {{call.to, call}},
               .heard = life.heard,
               .own_term = life.office.term,

@@ -31,10 +31,10 @@ Found FindUnaskedVoter(const Scene& scene, const Rounds& rounds) {
   for (const NodeId candidate : scene.Running()) {
     std::set<NodeId> asked = {candidate};
     int times = 0;
-    int64_t last_act = sim::Acts::kNone;
+    int64_t last_output = sim::TracedOutputs::kNone;
     for (const Round* round : rounds) {
       if (round->candidate != candidate || scene.now - round->began < kPrompt) continue;
-      if (++times == 1) last_act = round->act;
+      if (++times == 1) last_output = round->traced;
       for (const auto& [voter, call] : round->asked) asked.insert(voter);
     }
     std::vector<NodeId> missed = scene.PeersOf(candidate);
@@ -46,7 +46,7 @@ Found FindUnaskedVoter(const Scene& scene, const Rounds& rounds) {
                            At(rounds.back()->began), candidate, Times(times), Names(missed))},
         .step = guesses::kUnaskedVoter.Text(),
         .servers = {candidate},
-        .acts = {last_act}};
+        .traced_outputs = {last_output}};
   }
   return std::nullopt;
 }
@@ -95,7 +95,7 @@ Found FindDeafCandidate(const Scene& scene, const Rounds& rounds) {
                              next.candidate, call.reply.term, next.term)},
           .step = guesses::kDeafCandidate.Text(),
           .servers = {next.candidate, voter},
-          .acts = {next.act},
+          .traced_outputs = {next.traced},
           .marks = {ReturnOf(call)}};
     }
   }
@@ -159,14 +159,14 @@ Found FindUncountedVotes(const Scene& scene, const Round& round) {
                                       NameOf(round.rpc), round.term, omission)},
                    .step = guess->Text(),
                    .servers = {node},
-                   .acts = {round.act},
+                   .traced_outputs = {round.traced},
                    .marks = {LastReplyTo(node, round.rpc, won)}};
 }
 
 Found MarkLastElection(const Scene& scene) {
   const Rounds rounds = RecentRounds(scene);
   if (rounds.empty()) return std::nullopt;
-  Diagnosis found{.acts = {rounds.front()->act}};
+  Diagnosis found{.traced_outputs = {rounds.front()->traced}};
   for (const auto& [voter, call] : rounds.front()->asked) {
     if (call.replied != kNotYet && !call.reply.yes) found.marks = {HandlingOf(call)};
   }

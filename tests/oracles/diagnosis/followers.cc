@@ -88,10 +88,10 @@ class StuckLane {
             .marks = {ReturnOf(last())}};
   }
   Diagnosis BlamesRequest(const SeenCall& call, std::string fact, const sim::Guess& guess) const {
-    return {{std::move(fact)}, guess.Text(), {leader_, follower_}, {call.request_act}};
+    return {{std::move(fact)}, guess.Text(), {leader_, follower_}, {call.request_output}};
   }
   Diagnosis BlamesRefusal(const SeenCall& call, std::string fact, const sim::Guess& guess) const {
-    return {{std::move(fact)}, guess.Text(), {follower_, leader_}, {call.reply_act}};
+    return {{std::move(fact)}, guess.Text(), {follower_, leader_}, {call.reply_output}};
   }
 
   Found NewerTerm() const {

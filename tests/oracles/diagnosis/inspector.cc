@@ -181,8 +181,8 @@ class EvidenceChooser {
   // The time of the accused server's last output that the failure is about. No later write has caused it.
   sim::Nanos TimeOfSymptom() const {
     sim::Nanos time = sim::kNever;
-    for (const sim::Act& act : incident_.acts) {
-      if (act.node == incident_.accused) time = act.at;
+    for (const sim::LastMessage& traced : incident_.traced_outputs) {
+      if (traced.node == incident_.accused) time = traced.at;
     }
     return time;
   }

@@ -58,7 +58,7 @@ Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nan
         continue;
       absl::StrAppendFormat(&found.seen[0], " Its last %s to n%d got no reply.", NameOf(call.rpc),
                             other);
-      found.acts = {call.request_act};
+      found.traced_outputs = {call.request_output};
       return found;
     }
   }
@@ -105,7 +105,7 @@ Found ExplainChallenge(const Scene& scene, const Round& round) {
                          round.candidate, For(silence), heard.leader)},
                      .step = guesses::kUnheardLeader.Text(),
                      .servers = {round.candidate, heard.leader},
-                     .acts = {round.act},
+                     .traced_outputs = {round.traced},
                      .marks = {LastRequestTo(round.candidate, heard.rpc, heard.at)}};
   }
   // The leader is not to blame for a request that got lost.
@@ -171,7 +171,7 @@ Found FindDeposedLeader(const Scene& scene) {
                              round.candidate, round.own_term)},
           .step = guesses::kLeaderStartsElection.Text(),
           .servers = {round.candidate},
-          .acts = {round.act}};
+          .traced_outputs = {round.traced}};
     }
     const Heard& heard = round.heard;
     if (heard.at <= scene.calm_since || heard.term != round.term - 1) continue;

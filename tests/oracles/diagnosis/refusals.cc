@@ -70,7 +70,7 @@ Diagnosis ExplainRefusal(const Scene& scene, const SeenCall& call, Position own)
                              own == call.position ? "the same as its own" : "more up-to-date")},
           .step = guess.Text(),
           .servers = {call.from, call.to},
-          .acts = {call.reply_act}};
+          .traced_outputs = {call.reply_output}};
 }
 
 // The evidence against the end of the log that this round names, or an empty text.
@@ -100,7 +100,7 @@ Found FindFalseLogEnd(const Scene& scene, bool trusts_storing) {
                            round.candidate, round.log_end.index, round.log_end.term, doubt)},
         .step = guesses::kFalseLogEnd.Text(),
         .servers = {round.candidate},
-        .acts = {round.act}};
+        .traced_outputs = {round.traced}};
   }
   return std::nullopt;
 }

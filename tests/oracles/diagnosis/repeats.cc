@@ -28,7 +28,7 @@ std::string PaceOf(const Streak& streak) {
 struct Elections {
   NodeId candidate = 0;
   Streak rounds;
-  int64_t last_act = sim::Acts::kNone;
+  int64_t last_output = sim::TracedOutputs::kNone;
 };
 
 // The server that has stood most often since the last fault, if it stands again and again.
@@ -36,15 +36,15 @@ std::optional<Elections> MostElections(const Scene& scene) {
   Elections most;
   for (const NodeId node : scene.Running()) {
     Streak rounds;
-    int64_t last_act = sim::Acts::kNone;
+    int64_t last_output = sim::TracedOutputs::kNone;
     for (const Round& round : scene.digest.rounds()) {
       const bool counts = round.rpc == Rpc::kVote && round.began >= scene.calm_since;
       if (!counts || round.candidate != node) continue;
       rounds.Add(round.began);
-      last_act = round.act;
+      last_output = round.traced;
     }
     const bool goes_on = scene.now - rounds.last < kLongOverdue && scene.ReachesMajority(node);
-    if (goes_on && rounds.times > most.rounds.times) most = {node, rounds, last_act};
+    if (goes_on && rounds.times > most.rounds.times) most = {node, rounds, last_output};
   }
   return most.rounds.times >= kManyRepeats ? std::optional(most) : std::nullopt;
 }
@@ -61,7 +61,7 @@ Found FindHastyElections(const Scene& scene) {
       .seen = {StrFormat("n%d starts an election %s.", most->candidate, PaceOf(rounds))},
       .step = guesses::kHastyElections.Text(),
       .servers = {most->candidate},
-      .acts = {most->last_act}};
+      .traced_outputs = {most->last_output}};
 }
 
 Found FindRepeatedSnapshot(const Scene& scene, NodeId leader) {

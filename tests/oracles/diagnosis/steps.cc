@@ -17,9 +17,9 @@ using absl::StrFormat;
 using namespace raft_rules;  // NOLINT(google-build-using-namespace): this file names many rules
 
 // The message that the server was sending when the run failed, if any.
-std::optional<Act> ActOf(const Scene& scene, std::optional<NodeId> node) {
-  const Act& act = scene.digest.last_act();
-  return act.node == node && act.at == scene.now ? std::optional(act) : std::nullopt;
+std::optional<LastMessage> LastMessageOf(const Scene& scene, std::optional<NodeId> node) {
+  const LastMessage& traced = scene.digest.last_message();
+  return traced.node == node && traced.at == scene.now ? std::optional(traced) : std::nullopt;
 }
 
 // True if the server has asked or answered in this election before `moment`.
@@ -61,19 +61,20 @@ Found FindElectionInTermZero(const Scene& scene) {
 }
 
 // The judge knows a log only from messages, so a late request looks like a wrong log.
-Found FindLateRequest(const sim::Rule& rule, const Act& act, const Life& life) {
+Found FindLateRequest(const sim::Rule& rule, const LastMessage& traced, const Life& life) {
   const bool is_about_log =
       rule.id == kAppendOnly.id || rule.id == kLogMatching.id || rule.id == kLeaderCompleteness.id;
-  if (!is_about_log || act.is_reply || IsElection(act.rpc) || life.heard.term <= life.office.term) {
+  if (!is_about_log || traced.is_reply || IsElection(traced.rpc) ||
+      life.heard.term <= life.office.term) {
     return std::nullopt;
   }
   return Diagnosis{
       .seen = {StrFormat(
           "An %s for term %d reached n%d at %s. After that, n%d sent this %s with an older term.",
-          NameOf(life.heard.rpc), life.heard.term, act.node, At(life.heard.at), act.node,
-          NameOf(act.rpc))},
-      .servers = {act.node, life.heard.leader},
-      .marks = {LastRequestTo(act.node, life.heard.rpc, life.heard.at)}};
+          NameOf(life.heard.rpc), life.heard.term, traced.node, At(life.heard.at), traced.node,
+          NameOf(traced.rpc))},
+      .servers = {traced.node, life.heard.leader},
+      .marks = {LastRequestTo(traced.node, life.heard.rpc, life.heard.at)}};
 }
 
 // The first delivery after a boot or an installed snapshot is out of order.
@@ -98,7 +99,7 @@ void AddPreviousApply(NodeId node, const Life& life, Diagnosis* found) {
   found->seen.push_back(StrFormat("Before that, n%d delivered %s index %d, at %s.", node,
                                   is_snapshot ? "a snapshot through" : "the entry at",
                                   life.applied.value(), At(life.applied.at())));
-  found->acts.push_back(life.last_apply_act);
+  found->traced_outputs.push_back(life.last_apply_act);
 }
 
 // A service has received wrong bytes for a snapshot that its server has installed.
@@ -109,11 +110,12 @@ void AddInstallation(NodeId node, const Life& life, Diagnosis* found) {
 }
 
 // A follower has applied an index that no leader has called committed.
-bool IsCommitOfFollower(const sim::Rule& rule, const Life& life, const std::optional<Act>& act) {
+bool IsCommitOfFollower(const sim::Rule& rule, const Life& life,
+                        const std::optional<LastMessage>& traced) {
   const bool is_about_commit =
       rule.id == kCommitMajority.id || rule.id == kCommitOwnTerm.id || rule.id == kVotersCommit.id;
   return is_about_commit && life.office.term < life.heard.term &&
-         (!act.has_value() || act->is_reply);
+         (!traced.has_value() || traced->is_reply);
 }
 
 }  // namespace
@@ -152,17 +154,17 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
   }
   if (in_step.has_value()) {
     const Life& life = scene.digest[*in_step];
-    const std::optional<Act> act = ActOf(scene, in_step);
-    if (Found late = act.has_value() ? FindLateRequest(rule, *act, life) : std::nullopt)
+    const std::optional<LastMessage> traced = LastMessageOf(scene, in_step);
+    if (Found late = traced.has_value() ? FindLateRequest(rule, *traced, life) : std::nullopt)
       return late;
     if (rule.id == kApplyOrder.id || sim::WithoutCase(rule.id) == kSnapshotOrder.id) {
       AddPreviousApply(*in_step, life, &found);
       if (!scene.has_service) AddStartOfApplying(*in_step, life, &found);
     }
     if (rule.id == kSnapshotContent.id) AddInstallation(*in_step, life, &found);
-    if (IsCommitOfFollower(rule, life, act)) found.step = sim::GuessFor(kFollowerCommit);
+    if (IsCommitOfFollower(rule, life, traced)) found.step = sim::GuessFor(kFollowerCommit);
     found.servers = {*in_step};
-    if (act.has_value()) found.servers.push_back(act->other);
+    if (traced.has_value()) found.servers.push_back(traced->other);
   }
   if (scene.members.has_value() &&
       (rule.id == kPreVoteFirst.id || sim::WithoutCase(rule.id) == kMajorityVote.id)) {

@@ -57,7 +57,7 @@ Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote) {
                           : ". With its own vote, that is not a majority.")},
       .step = (counts_late ? guesses::kLateVote : guesses::kMiscount).Text(),
       .servers = {node},
-      .acts = {last->act}};
+      .traced_outputs = {last->traced}};
 }
 
 Found ExplainMereClaim(const Scene& scene) {
@@ -83,10 +83,10 @@ Found ExplainMereClaim(const Scene& scene) {
 Found ExplainFalseLeader(const Scene& scene) {
   for (const NodeId node : scene.Running()) {
     const Life& life = scene.digest[node];
-    const bool acts =
+    const bool traced_outputs =
         life.claimed != kNotYet || (life.office.term == life.term && life.office.since != kNotYet);
     const auto& rounds = scene.digest.rounds();
-    if (!acts || (!rounds.empty() && life.term < rounds.front().term)) continue;
+    if (!traced_outputs || (!rounds.empty() && life.term < rounds.front().term)) continue;
     if (HasStood(scene, node, life.term) || scene.IsMajority({node})) continue;
     // Without a request as leader, only an answer to the test can have made the claim.
     const bool has_called = life.office.term == life.term && life.office.last_call != kNotYet;

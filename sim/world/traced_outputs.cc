@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "sim/world/acts.h"
+#include "sim/world/traced_outputs.h"
 
 #include <algorithm>
 #include <iterator>
@@ -30,7 +30,7 @@ std::string WordsOf(const Output& output) {
 
 }  // namespace
 
-void Acts::Begin(NodeId node, const Output& output, int64_t next_line) {
+void TracedOutputs::Begin(NodeId node, const Output& output, int64_t next_line) {
   if (output.origins.empty()) return;
   std::string what = WordsOf(output);
   uint64_t hash = HashBytes(what);
@@ -45,37 +45,38 @@ void Acts::Begin(NodeId node, const Output& output, int64_t next_line) {
   is_open_ = true;
 }
 
-void Acts::End(int64_t last_line) {
+void TracedOutputs::End(int64_t last_line) {
   if (std::exchange(is_open_, false)) all_.back().last_line = last_line;
 }
 
-std::vector<Act> Acts::Behind(const Failure& failure) const {
+std::vector<TracedOutput> TracedOutputs::Behind(const Failure& failure) const {
   std::vector<int64_t> wanted = {current()};  // the most telling ones come first
   for (const int64_t line : failure.lines) {
     const auto after = std::ranges::upper_bound(all_, line, {}, &Kept::first_line);
     if (after != all_.begin() && line <= after[-1].last_line)
       wanted.push_back(after - all_.begin() - 1);
   }
-  // A lab's own call, such as that of Reduce(), only uses the data that earlier acts have made.
+  // A lab's own call, such as that of Reduce(), only uses the data that earlier outputs have made.
   wanted.insert(reworded_.contains(current()) ? wanted.begin() : wanted.end(),
-                failure.diagnosis.acts.begin(), failure.diagnosis.acts.end());
+                failure.diagnosis.traced_outputs.begin(), failure.diagnosis.traced_outputs.end());
   std::erase(wanted, kNone);
   std::set<int64_t> shown;
   for (const int64_t number : wanted) {
     if (shown.size() < kMostShown) shown.insert(number);
   }
-  std::vector<Act> acts;
+  std::vector<TracedOutput> traced_outputs;
   for (const int64_t number : shown) {
     const Kept& kept = all_.at(static_cast<size_t>(number));
-    acts.push_back({kept.at, kept.node, kept.shared->what, kept.shared->origins,
-                    kept.kind == Output::Kind::kReply});
-    acts.back().origins.front().at = kept.in_code_at;
-    acts.back().kind = kept.kind;
-    acts.back().rank = static_cast<int>(std::ranges::find(wanted, number) - wanted.begin());
-    acts.back().is_reworded = reworded_.contains(number);
-    if (acts.back().is_reworded) acts.back().what = reworded_.at(number);
+    traced_outputs.push_back({kept.at, kept.node, kept.shared->what, kept.shared->origins,
+                              kept.kind == Output::Kind::kReply});
+    traced_outputs.back().origins.front().at = kept.in_code_at;
+    traced_outputs.back().kind = kept.kind;
+    traced_outputs.back().rank =
+        static_cast<int>(std::ranges::find(wanted, number) - wanted.begin());
+    traced_outputs.back().is_reworded = reworded_.contains(number);
+    if (traced_outputs.back().is_reworded) traced_outputs.back().what = reworded_.at(number);
   }
-  return acts;
+  return traced_outputs;
 }
 
 }  // namespace sim
