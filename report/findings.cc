@@ -19,7 +19,7 @@
 #include "report/unstable_field.h"
 #include "sim/races/misuse.h"
 #include "sim/races/uninitialised.h"
-#include "sim/world/marks.h"
+#include "sim/world/call_sites.h"
 
 namespace sim {
 namespace {
@@ -130,7 +130,7 @@ bool IsWorthRefillsAfterPass(const RunOptions& options, const RunResult& result,
 }
 
 void Blame(Suspect suspect, RunResult* result) {
-  ReplaceMarks({&suspect.origin.note});
+  ResolveCallSites({&suspect.origin.note});
   result->misuse = {suspect.origin};
   if (suspect.is_field()) result->misuse.emplace_back();  // see races::IsCertain
   PutMisuseFirst(result);
@@ -161,7 +161,7 @@ void ExamineSuspects(const RunOptions& options, const RunBody& body, RunResult* 
 
   const auto field = std::ranges::find_if(suspects, &Suspect::is_field);
   if (field == suspects.end()) return;
-  ReplaceMarks({&field->origin.note});
+  ResolveCallSites({&field->origin.note});
   result->suspects = {*field};
   AddWarningOnce(WarningOfHarmlessField(field->origin), &result->warnings);
 }

@@ -11,7 +11,7 @@
 #include "absl/strings/str_split.h"
 #include "report/text/wrap.h"
 #include "sim/check.h"
-#include "sim/world/marks.h"
+#include "sim/world/call_sites.h"
 #include "sim/world/node_in_step.h"
 
 namespace sim {
@@ -30,7 +30,7 @@ PrintedLines::PrintedLines(World& world, const RunOptions& options, bool is_debu
 
 void PrintedLines::OnLine(const LogLine& line) {
   if (options_.line_filter && !options_.line_filter(line.at, line.node, line.topic)) return;
-  std::string shown = WithoutMarks(line.ToString());
+  std::string shown = WithResolvedCallSites(line.ToString());
   if (options_.print_hashes) {
     absl::StrAppendFormat(&shown, "  (%d ns, hash %016x)", line.at, world_.trace().hash());
   } else {

@@ -190,14 +190,15 @@ void AddOriginsOfCrash(Recorder& recorder, const Stream& stream,
   const std::vector<ValueSource> origins =
       FindOrigins(stop.node, FieldsReadIn(stop, recorder), bad_index, stream.writes);
   for (const auto& [write, detail] : origins) {
-    Mark& mark = clues->findings.emplace_back(Mark::Of(*write, detail));
+    SelectedEvent& mark = clues->findings.emplace_back(SelectedEvent::Of(*write, detail));
     mark.is_decisive = bad_index.has_value() && origins.size() == 1 && !write->is_initial;
   }
 }
 
 Clues CluesOf(const Inspection& found, const Event* stop) {
   Clues clues = {stop, found.marks, found.is_conclusive, found.origins, World::Current().now()};
-  std::erase_if(clues.origins, [](const Mark& it) { return it.event->moment.line < g_first_line; });
+  std::erase_if(clues.origins,
+                [](const SelectedEvent& it) { return it.event->moment.line < g_first_line; });
   return clues;
 }
 
@@ -221,7 +222,7 @@ Inspection InspectWith(const Inspector& inspector, Stream stream, const Incident
 std::string TraceOptions(const std::vector<ChosenEvent>& chosen) {
   std::vector<std::string> paths;
   for (const ChosenEvent& event : chosen) {
-    for (const Mark& mark : event.marks) {
+    for (const SelectedEvent& mark : event.marks) {
       if (event.rank == Rank::kBackground || mark.write == nullptr) continue;
       if (std::ranges::count(paths, mark.write->path) == 0) paths.push_back(mark.write->path);
     }
@@ -235,7 +236,7 @@ std::string TraceOptions(const std::vector<ChosenEvent>& chosen) {
 viewer::EventKey KeyOf(const ChosenEvent& chosen) {
   const Event& event = *chosen.event;
   viewer::EventKey key = {event.node, event.trigger.message};
-  for (const Mark& mark : chosen.marks) {
+  for (const SelectedEvent& mark : chosen.marks) {
     if (mark.action != nullptr) key.times_ns.push_back(mark.action->at);
   }
   if (event.trigger.kind == Trigger::Kind::kBoot) key.times_ns.push_back(event.moment.step_at);

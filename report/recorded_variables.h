@@ -28,9 +28,11 @@ bool HasQuery();
 // values are wrong adds an inspector. ---
 
 struct Inspection {
-  std::vector<Mark> marks = {};  // the events with wrong values, the most important one first
+  std::vector<SelectedEvent> marks =
+      {};                      // the events with wrong values, the most important one first
   bool is_conclusive = false;  // the marked events show the mistake, so the story needs no context
-  std::vector<Mark> origins = {};  // the last writes to the state that the failure depends on
+  std::vector<SelectedEvent> origins =
+      {};  // the last writes to the state that the failure depends on
   ServiceWords words = {};
   // An inspector adds facts, its own guess, and the options of replays.
   VariableEvidence evidence = {};

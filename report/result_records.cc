@@ -18,7 +18,7 @@
 #include "report/viewer/story.h"
 #include "sim/failed_asserts.h"
 #include "sim/races/misuse.h"
-#include "sim/world/marks.h"
+#include "sim/world/call_sites.h"
 #include "sim/world/occasions.h"
 #include "sim/world/scripted_run.h"
 #include "sim/world/situation.h"
@@ -239,7 +239,7 @@ RunResult ReadResult(std::string_view bytes) {
     result.backtrace.push_back(line.ToString());
     result.places.push_back(line.place);
   }
-  ReplaceMarks(TextsOf(&result));
+  ResolveCallSites(TextsOf(&result));
   variables::LayOutStory(&result);
   // Different marks may have named the same line.
   for (const Warning& warning : std::exchange(result.warnings, {}))

@@ -12,7 +12,7 @@
 namespace sim::variables {
 namespace {
 
-using Marks = std::vector<Mark>;
+using Selection = std::vector<SelectedEvent>;
 
 constexpr size_t kMostOfHistory = 3;
 constexpr size_t kMostOfBackground = 6;
@@ -55,7 +55,7 @@ bool Fits(const Event& event, const EventMark& wanted, const Stream& stream) {
 }
 
 // A machine's clock advances with each turn of a fiber, so the time identifies the output.
-Mark MarkOfOutput(const TracedOutput& traced, const Stream& stream) {
+SelectedEvent EventOfOutput(const TracedOutput& traced, const Stream& stream) {
   for (const Event* const event : stream.events) {
     if (event->node != traced.node) continue;
     for (const Action& action : event->actions) {
@@ -67,7 +67,7 @@ Mark MarkOfOutput(const TracedOutput& traced, const Stream& stream) {
 }
 
 // True if the first mark sends a request, and the second one replies to such a request.
-bool IsAnsweredBy(const Mark& sender, const Mark& receiver) {
+bool IsAnsweredBy(const SelectedEvent& sender, const SelectedEvent& receiver) {
   const Action* const sent = sender.action;
   const Action* const reply = receiver.action;
   if (sent == nullptr || sent->kind != Output::Kind::kSend) return false;
@@ -83,15 +83,16 @@ class Chooser {
   // The calls are in the order of rank, because an event keeps the rank of its first mark.
   std::vector<ChosenEvent> Choose() {
     Add(Rank::kStop, {clues_.stop});
-    for (const Mark& mark : clues_.findings) Add(Rank::kFinding, mark);
-    const Marks other_acts = AddNamed();
+    for (const SelectedEvent& mark : clues_.findings) Add(Rank::kFinding, mark);
+    const Selection other_acts = AddNamed();
     AddOrigins();
     // A listing or a proven mistake tells the failure better than the calls around it.
     const bool needs_context = !clues_.is_conclusive && !incident_.has_listing;
-    for (const Mark& mark : other_acts)
+    for (const SelectedEvent& mark : other_acts)
       Add(needs_context ? Rank::kContext : Rank::kBackground, mark);
     const bool has_culprit = !clues_.findings.empty() || !diagnosis_.marks.empty();
-    for (const Mark& mark : HistoryOf(diagnosis_.object, stream_, diagnosis_.until, kMostOfHistory))
+    for (const SelectedEvent& mark :
+         HistoryOf(diagnosis_.object, stream_, diagnosis_.until, kMostOfHistory))
       Add(needs_context && !has_culprit ? Rank::kContext : Rank::kBackground, mark);
     AddLastChanges();
     AddMessages();
@@ -99,7 +100,7 @@ class Chooser {
   }
 
  private:
-  void Add(Rank rank, const Mark& mark) {
+  void Add(Rank rank, const SelectedEvent& mark) {
     if (mark.event == nullptr) return;
     // A value that only the first constructor has set has no event to tell.
     const bool is_first_boot =
@@ -112,25 +113,25 @@ class Chooser {
     if (rank == Rank::kNamed) chosen->is_named = true;
   }
 
-  Mark Find(const EventMark& wanted) const {
+  SelectedEvent Find(const EventMark& wanted) const {
     return {LastEventThat(stream_, [&](const Event& it) { return Fits(it, wanted, stream_); })};
   }
 
   // Returns the outputs that the sentence does not name. It names all outputs of a contradiction, and
   // otherwise only the first one.
-  Marks AddNamed() {
+  Selection AddNamed() {
     for (const EventMark& wanted : diagnosis_.marks) Add(Rank::kNamed, Find(wanted));
     std::vector<TracedOutput> traced_outputs = incident_.traced_outputs;
     std::ranges::sort(traced_outputs, {}, &TracedOutput::rank);
-    Marks marks;
+    Selection marks;
     for (const TracedOutput& traced : traced_outputs)
-      marks.push_back(MarkOfOutput(traced, stream_));
+      marks.push_back(EventOfOutput(traced, stream_));
     const bool is_contradiction = !incident_.lines.empty();
-    Marks others;
-    for (const Mark& mark : marks) {
+    Selection others;
+    for (const SelectedEvent& mark : marks) {
       const bool is_first = &mark == &marks.front();
       // The event that handles a request shows its fields. Only a guess may need the sender's code.
-      const auto answers_it = [&mark](const Mark& it) { return IsAnsweredBy(mark, it); };
+      const auto answers_it = [&mark](const SelectedEvent& it) { return IsAnsweredBy(mark, it); };
       if (!is_first && diagnosis_.step.empty() && std::ranges::any_of(marks, answers_it)) continue;
       if (is_contradiction || (is_first && !incident_.has_listing)) {
         Add(Rank::kNamed, mark);
@@ -150,7 +151,7 @@ class Chooser {
     if (incident_.earlier_violation.has_value())
       Add(Rank::kOrigin, Find(*incident_.earlier_violation));
     if (clues_.findings.empty()) Add(Rank::kOrigin, {RestartBetweenNamed()});
-    for (const Mark& mark : clues_.origins) Add(Rank::kOrigin, mark);
+    for (const SelectedEvent& mark : clues_.origins) Add(Rank::kOrigin, mark);
   }
 
   // A restart between two events of one machine may be why they contradict each other.
@@ -181,7 +182,7 @@ class Chooser {
     const bool has_own_evidence =
         incident_.has_listing || !incident_.places.empty() || incident_.is_about_saves;
     const bool may_tell = chosen_.empty() && !has_own_evidence && !nodes.empty();
-    for (const Mark& mark :
+    for (const SelectedEvent& mark :
          LatestDistinct(stream_, diagnosis_.until, kMostOfBackground, is_wanted)) {
       const bool is_trigger = mark.event->moment.step_at >= clues_.failed_at - kReactionOfTest;
       const bool has_made_state = chosen_.empty() && !incident_.is_about_time();
@@ -192,21 +193,21 @@ class Chooser {
 
   // The messages that have led to the events of the sentence, and to the answers of accused operations.
   void AddMessages() {
-    std::vector<Marks> found;
+    std::vector<Selection> found;
     for (const ChosenEvent& chosen : chosen_) {
       if (chosen.is_named || chosen.rank == Rank::kStop)
         found.push_back(SendersOf(*chosen.event, stream_));
     }
     for (const TracedOutput& traced : incident_.traced_outputs) {
-      const Mark call = MarkOfOutput(traced, stream_);
+      const SelectedEvent call = EventOfOutput(traced, stream_);
       if (!incident_.is_about_operation || call.event == nullptr) continue;
       if (traced.kind == Output::Kind::kSend)
         found.push_back(LostRepliesBefore(*call.event, stream_));
       if (traced.kind == Output::Kind::kReply && !clues_.knows_protocol)
         found.push_back(ChangesBefore(call, stream_));
     }
-    for (const Marks& marks : found) {
-      for (const Mark& mark : marks) Add(Rank::kBackground, mark);
+    for (const Selection& marks : found) {
+      for (const SelectedEvent& mark : marks) Add(Rank::kBackground, mark);
     }
   }
 
@@ -239,22 +240,22 @@ bool ScreenRoom::Take(Rank rank, size_t rows) {
   return true;
 }
 
-Marks LatestDistinct(const Stream& stream, Nanos until, size_t most,
-                     absl::FunctionRef<bool(const Write&, const Detail&)> is_wanted) {
-  Marks marks;
+Selection LatestDistinct(const Stream& stream, Nanos until, size_t most,
+                         absl::FunctionRef<bool(const Write&, const Detail&)> is_wanted) {
+  Selection marks;
   std::set<const SourceLine*> shown;
   for (auto event = stream.events.rbegin(); event != stream.events.rend() && most > 0; ++event) {
     if ((*event)->moment.step_at > until) continue;
-    Marks of_event;
+    Selection of_event;
     for (const Write* const write : (*event)->writes) {
       for (const Detail& detail : write->details) {
         if (!write->is_initial && is_wanted(*write, detail))
-          of_event.push_back(Mark::Of(*write, &detail));
+          of_event.push_back(SelectedEvent::Of(*write, &detail));
       }
     }
     // Code that treats a duplicate like a new request runs no new statement.
     bool is_new = (*event)->trigger.is_duplicate && !of_event.empty();
-    for (const Mark& mark : of_event) is_new |= shown.insert(mark.write->site.line).second;
+    for (const SelectedEvent& mark : of_event) is_new |= shown.insert(mark.write->site.line).second;
     if (!is_new) continue;
     marks.insert(marks.end(), of_event.begin(), of_event.end());
     --most;
@@ -263,8 +264,8 @@ Marks LatestDistinct(const Stream& stream, Nanos until, size_t most,
 }
 
 // Some designs save their unchanged snapshot again with each state. A very large one has no bytes here.
-std::optional<Mark> LastNewSnapshot(const Stream& stream, NodeId node, Nanos until) {
-  std::optional<Mark> last;
+std::optional<SelectedEvent> LastNewSnapshot(const Stream& stream, NodeId node, Nanos until) {
+  std::optional<SelectedEvent> last;
   for (const Event* const event : stream.events) {
     if (event->node != node) continue;
     for (const Action& save : event->actions) {

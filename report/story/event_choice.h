@@ -29,9 +29,9 @@ enum class Rank : uint8_t {
 // What the run and its recorded values say about a failure. In each list, the most important mark comes first.
 struct Clues {
   const Event* stop = nullptr;
-  std::vector<Mark> findings = {};
+  std::vector<SelectedEvent> findings = {};
   bool is_conclusive = false;  // the findings show the mistake, so the story needs no context
-  std::vector<Mark> origins = {};
+  std::vector<SelectedEvent> origins = {};
   Nanos failed_at = kNever;
   bool knows_protocol = true;  // by an inspector, or by recorded writes
 };
@@ -40,7 +40,7 @@ struct ChosenEvent {
   const Event* event = nullptr;
   Rank rank = Rank::kBackground;  // the best one of its marks
   bool is_named = false;          // even if it has a better rank
-  std::vector<Mark> marks = {};
+  std::vector<SelectedEvent> marks = {};
 };
 
 // Returns each marked event once, in the order of rank. The stream may lack writes.
@@ -60,8 +60,9 @@ class ScreenRoom {
 
 // Marks the wanted changes of the latest events, but skips an event whose statements have all run again
 // later. The latest comes first.
-std::vector<Mark> LatestDistinct(const Stream& stream, Nanos until, size_t most,
-                                 absl::FunctionRef<bool(const Write&, const Detail&)> is_wanted);
+std::vector<SelectedEvent> LatestDistinct(
+    const Stream& stream, Nanos until, size_t most,
+    absl::FunctionRef<bool(const Write&, const Detail&)> is_wanted);
 
 // True for a boot that follows another boot of its machine in this stream.
 bool IsRestart(const Event& event, const Stream& stream);

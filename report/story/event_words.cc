@@ -27,7 +27,7 @@ class EventTeller {
         names_(names),
         chosen_(chosen),
         event_(*chosen.event),
-        is_main_(is_main || std::ranges::any_of(chosen.marks, &Mark::is_decisive)) {}
+        is_main_(is_main || std::ranges::any_of(chosen.marks, &SelectedEvent::is_decisive)) {}
 
   StoryEvent Tell() {
     told_ = {
@@ -72,7 +72,7 @@ class EventTeller {
   // A reply makes sense only with its request, unless the event is told for something that it did later.
   void AddOwnRequest() {
     const bool is_about_reply =
-        chosen_.is_named && std::ranges::none_of(chosen_.marks, &Mark::action);
+        chosen_.is_named && std::ranges::none_of(chosen_.marks, &SelectedEvent::action);
     shows_own_request_ = (is_main_ || is_about_reply) && !event_.trigger.request.empty();
     if (shows_own_request_)
       AddRows(RowsOfFields("its request was", event_.trigger.request), {}, &told_.rows);
@@ -127,15 +127,15 @@ class EventTeller {
   }
 
   // The first marked action that is a save, or that is none. May be null.
-  const Mark* MarkOfAction(bool is_save) const {
-    const auto mark = std::ranges::find_if(chosen_.marks, [is_save](const Mark& it) {
+  const SelectedEvent* EventOfAction(bool is_save) const {
+    const auto mark = std::ranges::find_if(chosen_.marks, [is_save](const SelectedEvent& it) {
       return it.action != nullptr && (it.action->kind == Output::Kind::kPersist) == is_save;
     });
     return mark != chosen_.marks.end() ? &*mark : nullptr;
   }
 
   const Action* ShownSave() const {
-    if (const Mark* const mark = MarkOfAction(/*is_save=*/true)) return mark->action;
+    if (const SelectedEvent* const mark = EventOfAction(/*is_save=*/true)) return mark->action;
     const auto last = std::ranges::find(event_.actions.rbegin(), event_.actions.rend(),
                                         Output::Kind::kPersist, &Action::kind);
     return story_.is_about_saves && last != event_.actions.rend() ? &*last : nullptr;
@@ -172,7 +172,7 @@ class EventTeller {
     // Below a service, the outputs are mostly those of its Raft.
     const Trigger::Kind trigger = event_.trigger.kind;
     if (trigger == Trigger::Kind::kReceipt || trigger == Trigger::Kind::kBoot) return nullptr;
-    const auto is_of_part = [](const Mark& it) { return it.write || it.action; };
+    const auto is_of_part = [](const SelectedEvent& it) { return it.write || it.action; };
     if (!chosen_.is_named && std::ranges::any_of(chosen_.marks, is_of_part)) return nullptr;
     const auto reply = std::ranges::find(event_.actions, Output::Kind::kReply, &Action::kind);
     if (reply != event_.actions.end()) return is_main_ || reply->peer != kJudge ? &*reply : nullptr;
@@ -198,7 +198,7 @@ class EventTeller {
   }
 
   void AddOutcome() {
-    const Mark* const mark = MarkOfAction(/*is_save=*/false);
+    const SelectedEvent* const mark = EventOfAction(/*is_save=*/false);
     const Action* const action = mark != nullptr ? mark->action : UnmarkedAction();
     if (mark != nullptr && !mark->words.empty())
       return AddPlacedRows({mark->words}, *action, action->site);
@@ -244,7 +244,7 @@ void PutIntoWords(const std::vector<ChosenEvent>& chosen, const Stream& stream,
   bool has_own_words = false;
   for (const ChosenEvent& event : chosen) {
     if (event.rank == Rank::kBackground) continue;
-    for (const Mark& mark : event.marks) {
+    for (const SelectedEvent& mark : event.marks) {
       if (!mark.words.empty()) has_own_words = true;
       if (mark.write == nullptr) continue;
       story.marked_fields.emplace(mark.write->node, mark.write->path);

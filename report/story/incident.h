@@ -41,8 +41,8 @@ struct Incident {
 };
 
 // An event, and perhaps the part of it that matters.
-struct Mark {
-  static Mark Of(const Write& write, const Detail* detail = nullptr) {
+struct SelectedEvent {
+  static SelectedEvent Of(const Write& write, const Detail* detail = nullptr) {
     return {.event = write.event, .write = &write, .detail = detail};
   }
 
@@ -56,7 +56,7 @@ struct Mark {
 };
 
 // Marks the machine's last save that has replaced its snapshot, if there is one up to `until`.
-std::optional<Mark> LastNewSnapshot(const Stream& stream, NodeId node, Nanos until);
+std::optional<SelectedEvent> LastNewSnapshot(const Stream& stream, NodeId node, Nanos until);
 
 // What only a service's inspector knows.
 struct ServiceWords {

@@ -23,7 +23,7 @@ std::vector<const Event*> BackFrom(const Event& event, const Stream& stream) {
 }
 
 // A request has its number only at its receiver, so its sender is the last one with the same bytes.
-Mark SenderOf(const Event& event, const Stream& stream) {
+SelectedEvent SenderOf(const Event& event, const Stream& stream) {
   const Trigger& trigger = event.trigger;
   if (trigger.message == 0) return {};
   const bool is_request = trigger.kind == Trigger::Kind::kRequest;
@@ -48,10 +48,10 @@ std::string SubjectOf(const Action& action) {
 
 }  // namespace
 
-std::vector<Mark> SendersOf(const Event& event, const Stream& stream) {
-  std::vector<Mark> marks;
+std::vector<SelectedEvent> SendersOf(const Event& event, const Stream& stream) {
+  std::vector<SelectedEvent> marks;
   for (const Event* last = &event; marks.size() < kMostSenders;) {
-    const Mark sender = SenderOf(*last, stream);
+    const SelectedEvent sender = SenderOf(*last, stream);
     if (sender.event == nullptr) break;
     marks.push_back(sender);
     last = sender.event;
@@ -59,21 +59,21 @@ std::vector<Mark> SendersOf(const Event& event, const Stream& stream) {
   return marks;
 }
 
-std::vector<Mark> LostRepliesBefore(const Event& last_try, const Stream& stream) {
-  std::vector<Mark> marks;
+std::vector<SelectedEvent> LostRepliesBefore(const Event& last_try, const Stream& stream) {
+  std::vector<SelectedEvent> marks;
   for (const Event* const event : BackFrom(last_try, stream)) {
     if (event->node != last_try.node) continue;
     const bool begins_operation = event->trigger.kind == Trigger::Kind::kCallOfTest;
     if (begins_operation || marks.size() == 2 * kMostLostReplies) break;
     if (event->trigger.kind != Trigger::Kind::kLostCall) continue;
-    const Mark handler = SenderOf(*event, stream);
+    const SelectedEvent handler = SenderOf(*event, stream);
     if (handler.event != nullptr) marks.insert(marks.end(), {{event}, handler});
   }
   return marks;
 }
 
-std::vector<Mark> ChangesBefore(const Mark& answer, const Stream& stream) {
-  std::vector<Mark> marks;
+std::vector<SelectedEvent> ChangesBefore(const SelectedEvent& answer, const Stream& stream) {
+  std::vector<SelectedEvent> marks;
   std::map<std::string, std::string_view> known;  // after a restart, the old state is not new
   for (const Event* const event : stream.events) {
     if (event->node != answer.event->node) continue;

@@ -12,15 +12,15 @@
 namespace sim::variables {
 
 // Marks the output that has triggered the event, and the one that has triggered its sender.
-std::vector<Mark> SendersOf(const Event& event, const Stream& stream);
+std::vector<SelectedEvent> SendersOf(const Event& event, const Stream& stream);
 
 // Marks the last calls of a client's operation that have reached a server in vain, each at both ends.
 // `last_try` sends the operation's last request.
-std::vector<Mark> LostRepliesBefore(const Event& last_try, const Stream& stream);
+std::vector<SelectedEvent> LostRepliesBefore(const Event& last_try, const Stream& stream);
 
 // Marks the last two events before the answer in which its server has saved or reported something new. The
 // second one shows what the last one has replaced.
-std::vector<Mark> ChangesBefore(const Mark& answer, const Stream& stream);
+std::vector<SelectedEvent> ChangesBefore(const SelectedEvent& answer, const Stream& stream);
 
 }  // namespace sim::variables
 

@@ -76,8 +76,8 @@ class ObjectFinder {
 
 }  // namespace
 
-std::vector<Mark> HistoryOf(const StateObject& object, const Stream& stream, Nanos until,
-                            size_t most) {
+std::vector<SelectedEvent> HistoryOf(const StateObject& object, const Stream& stream, Nanos until,
+                                     size_t most) {
   if (object.subscript.empty()) return {};
   const ObjectFinder finder(object, stream.writes);
   return LatestDistinct(stream, until, most, [&finder](const Write& write, const Detail& detail) {

@@ -14,8 +14,8 @@ namespace sim::variables {
 
 // Marks the object's changes in the last `most` distinct events up to `until`, the latest first. Marks
 // nothing if no field has the object.
-std::vector<Mark> HistoryOf(const StateObject& object, const Stream& stream, Nanos until,
-                            size_t most);
+std::vector<SelectedEvent> HistoryOf(const StateObject& object, const Stream& stream, Nanos until,
+                                     size_t most);
 
 }  // namespace sim::variables
 

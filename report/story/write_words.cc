@@ -70,9 +70,9 @@ bool IsInSameFunction(const Site& one, const Site& other) {
   return one.line->IsInFunctionOf(*other.line);
 }
 
-Weight WeightOf(const Write& write, const Detail& detail, const std::vector<Mark>& marks) {
+Weight WeightOf(const Write& write, const Detail& detail, const std::vector<SelectedEvent>& marks) {
   Weight weight = Weight::kUnmarked;
-  for (const Mark& mark : marks) {
+  for (const SelectedEvent& mark : marks) {
     if (mark.write == &write && (mark.detail == nullptr || mark.detail == &detail))
       weight = std::max(weight, mark.is_decisive ? Weight::kWrong : Weight::kMarked);
   }
@@ -128,12 +128,13 @@ size_t MostFunctions(const ChosenEvent& chosen, bool is_main) {
   const Trigger::Kind trigger = chosen.event->trigger.kind;
   const auto has = [&chosen](auto part) { return std::ranges::any_of(chosen.marks, part); };
   if (chosen.rank == Rank::kStop || trigger == Trigger::Kind::kBoot) return 0;
-  if (has(&Mark::write) && (has(&Mark::is_decisive) || !chosen.is_named)) return 0;
-  if (has([](const Mark& it) { return !it.words.empty(); })) return 0;
+  if (has(&SelectedEvent::write) && (has(&SelectedEvent::is_decisive) || !chosen.is_named))
+    return 0;
+  if (has([](const SelectedEvent& it) { return !it.words.empty(); })) return 0;
   // A service's other writes only pass the result to the handler that waits for it.
-  if (trigger == Trigger::Kind::kReceipt) return has(&Mark::action) ? 0 : 1;
+  if (trigger == Trigger::Kind::kReceipt) return has(&SelectedEvent::action) ? 0 : 1;
   if (is_main) return 3;
-  return has(&Mark::action) ? 1 : 2;
+  return has(&SelectedEvent::action) ? 1 : 2;
 }
 
 // After those with a marked write, prefers the functions that are closest to the trigger.
@@ -191,7 +192,7 @@ std::vector<StoryRow> RowsOfRestart(const Narration& story, const ChosenEvent& r
     if (is_loaded && loader.line == nullptr) loader = write->site;
     const std::string text = absl::StrCat(std::string(ShortPath(write->path)),
                                           write->is_container() ? " has " : " = ", value);
-    const auto mark = std::ranges::find(restart.marks, write, &Mark::write);
+    const auto mark = std::ranges::find(restart.marks, write, &SelectedEvent::write);
     const Detail* const item = mark != restart.marks.end() ? mark->detail : nullptr;
     if (item != nullptr && item->path != write->path) {
       restored.insert(restored.begin(), ChangeWords(*item, *item));

@@ -135,7 +135,7 @@ class EventChoice : public testing::Test {
 };
 
 TEST_F(EventChoice, TheNamedEventAndItsOriginBeatRecentOnes) {
-  clues_.origins = {Mark::Of(Changes(Gets("Snapshot")))};
+  clues_.origins = {SelectedEvent::Of(Changes(Gets("Snapshot")))};
   Changes(Gets("Unrelated"));
   Replies(Gets("Named"));
   Changes(Gets("Recent"));
@@ -144,8 +144,8 @@ TEST_F(EventChoice, TheNamedEventAndItsOriginBeatRecentOnes) {
 
 TEST_F(EventChoice, ManyFindingsLeaveRoomForTheNamedEventAndTheOrigin) {
   clues_.is_conclusive = true;
-  for (int i = 0; i < 7; ++i) clues_.findings.push_back(Mark::Of(Changes(Gets("Wrong"))));
-  clues_.origins = {Mark::Of(Changes(Gets("Snapshot")))};
+  for (int i = 0; i < 7; ++i) clues_.findings.push_back(SelectedEvent::Of(Changes(Gets("Wrong"))));
+  clues_.origins = {SelectedEvent::Of(Changes(Gets("Snapshot")))};
   Replies(Gets("Named"));
   EXPECT_THAT(Times(), ElementsAre(1, 2, 3, 9, 8));
 }
@@ -174,7 +174,7 @@ TEST_F(EventChoice, OnlyAWriteThatIsProvenWrongIsQuoted) {
   Event& named = Gets("Named");
   Changes(named);
   Replies(named);
-  clues_.findings = {Mark::Of(Changes(Gets("Suspect")))};
+  clues_.findings = {SelectedEvent::Of(Changes(Gets("Suspect")))};
   EXPECT_THAT(QuotedPlaces(), IsEmpty());
   clues_.findings.front().is_decisive = true;
   EXPECT_THAT(QuotedPlaces(), ElementsAre("a.cc:2"));
@@ -204,7 +204,7 @@ TEST_F(EventChoice, AnInsertedItemHasItsFinalValue) {
   const Write& insertion =
       Writes(put, {.kind = Detail::Kind::kAdded, .path = "m[1]", .after = "0"});
   Writes(put, {.path = "m[1]", .before = "0", .after = "5"}).site = {};
-  clues_.findings = {Mark::Of(insertion)};
+  clues_.findings = {SelectedEvent::Of(insertion)};
   EXPECT_EQ(Story().front().rows.at(0).text, "m[1] = 5");
 }
 

@@ -17,7 +17,7 @@
 #include "selftest/standard/programs.h"
 #include "sim/isolation/host_process.h"
 #include "sim/isolation/remote_host.h"
-#include "sim/world/marks.h"
+#include "sim/world/call_sites.h"
 
 namespace standard {
 namespace {
@@ -142,7 +142,7 @@ TEST(Assumptions, ThePageExplainsEach) {
 
 TEST(Marks, OtherTextStays) {
   for (const std::string text : {"code:", "exit code: 1", "code:xyz:1", "code:12"})
-    EXPECT_EQ(sim::WithoutMarks(text), text);
+    EXPECT_EQ(sim::WithResolvedCallSites(text), text);
 }
 
 }  // namespace

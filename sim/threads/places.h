@@ -3,7 +3,7 @@
 // A function such as std::mutex::lock does not know its caller's source line, and symbolising a
 // backtrace is too slow for each run. So its Place is a mark: the unsymbolised addresses of the
 // callers, such as "code:1a2b.3c4d:1". A mark has the form FILE:LINE and travels like any other
-// place, until a report replaces it by the real line (world/marks.h).
+// place, until a report replaces it by the real line (world/call_sites.h).
 
 #ifndef RAFTLAB_SIM_THREADS_PLACES_H_
 #define RAFTLAB_SIM_THREADS_PLACES_H_

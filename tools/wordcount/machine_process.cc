@@ -20,7 +20,7 @@
 #include "sim/failure.h"
 #include "sim/isolation/node_process.h"
 #include "sim/machine.h"
-#include "sim/world/marks.h"
+#include "sim/world/call_sites.h"
 #include "sim/world/symbolize.h"
 #include "wordcount/link.h"
 #include "wordcount/words.h"
@@ -190,7 +190,7 @@ std::string NameOf(sim::NodeId node) {
 void RunMachine(const MachineSetup& setup, const Folder& folder, int socket) {
   const sim::NodeId node = setup.image.node;
   sim::SetFailureHandler([node](const sim::Failure& failure) {
-    Stop(node, sim::WithoutMarks(failure.WholeMessage()));
+    Stop(node, sim::WithResolvedCallSites(failure.WholeMessage()));
   });
   sim::SetSymbolSource({.modules = {setup.library}, .ask = {}});
   void* const library = dlopen(setup.library.c_str(), RTLD_NOW | RTLD_LOCAL);

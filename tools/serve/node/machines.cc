@@ -25,7 +25,7 @@
 #include "sim/machine.h"
 #include "sim/memory.h"
 #include "sim/saves.h"
-#include "sim/world/marks.h"
+#include "sim/world/call_sites.h"
 #include "sim/world/signals.h"
 #include "sim/world/symbolize.h"
 
@@ -64,8 +64,9 @@ void TuneHeap() {
 [[noreturn]] void ReportFailure(const sim::Failure& failure) {
   sim::SetFailureHandler([](const sim::Failure&) { _exit(1); });
   std::fflush(stdout);
-  WriteToPipe(kReportsOut,
-              labgob::Encode(Report{.failure = sim::WithoutMarks(failure.WholeMessage())}));
+  WriteToPipe(
+      kReportsOut,
+      labgob::Encode(Report{.failure = sim::WithResolvedCallSites(failure.WholeMessage())}));
   _exit(1);
 }
 
@@ -107,7 +108,7 @@ sim::StepResult Step(HostedMachine* hosted, Order order) {
   result.outputs.insert(result.outputs.begin(), std::make_move_iterator(first.begin()),
                         std::make_move_iterator(first.end()));
   for (sim::Output& output : result.outputs) {
-    if (output.kind == sim::Output::Kind::kWarning) sim::ReplaceMarks({&output.bytes});
+    if (output.kind == sim::Output::Kind::kWarning) sim::ResolveCallSites({&output.bytes});
   }
   sim::CompleteDeferredSave(&result.outputs);
   hosted->outlet.AfterStep(&result);

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "sim/world/marks.h"
+#include "sim/world/call_sites.h"
 
 #include <algorithm>
 #include <iterator>
@@ -59,7 +59,7 @@ std::string PlaceOfMark(const std::string& offsets) {
 
 }  // namespace
 
-void ReplaceMarks(const std::vector<std::string*>& texts) {
+void ResolveCallSites(const std::vector<std::string*>& texts) {
   static auto* const known = new std::set<std::string>;
   std::vector<Frame> frames;
   const auto ask = [&frames](const std::string& offsets) {

@@ -2,8 +2,8 @@
 //
 // Turns the marks of standard functions (threads/places.h) into the student's lines.
 
-#ifndef RAFTLAB_SIM_WORLD_MARKS_H_
-#define RAFTLAB_SIM_WORLD_MARKS_H_
+#ifndef RAFTLAB_SIM_WORLD_CALL_SITES_H_
+#define RAFTLAB_SIM_WORLD_CALL_SITES_H_
 
 #include <string>
 #include <vector>
@@ -12,13 +12,13 @@ namespace sim {
 
 // Replaces each mark by a place such as "raft/raft.cc:120". New marks start addr2line, once for all
 // texts. Marks come from a server, so a process looks up only a limited number.
-void ReplaceMarks(const std::vector<std::string*>& texts);
+void ResolveCallSites(const std::vector<std::string*>& texts);
 
-inline std::string WithoutMarks(std::string text) {
-  ReplaceMarks({&text});
+inline std::string WithResolvedCallSites(std::string text) {
+  ResolveCallSites({&text});
   return text;
 }
 
 }  // namespace sim
 
-#endif  // RAFTLAB_SIM_WORLD_MARKS_H_
+#endif  // RAFTLAB_SIM_WORLD_CALL_SITES_H_
