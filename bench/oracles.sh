@@ -6,12 +6,12 @@
 # Measures the cost of the message oracles. Runs all tests of lab 2 with SEEDS seeds each (default 3), alternately
 # with and without the oracles, ROUNDS times (default 5). Prints the medians of the CPU seconds (user time of the
 # program and all its runs) and their ratio, which should stay below 1.5.
-# Needs ninja -C build/release raft_tests raft_tests_unwatched.
+# Needs ninja -C build/release raft_tests raft_tests_plain.
 set -euo pipefail
 
 seeds=${1:-3} rounds=${2:-5}
 build=$(dirname "$0")/../build/release
-programs=("$build/tests/raft_tests" "$build/bench/raft_tests_unwatched")
+programs=("$build/tests/raft_tests" "$build/bench/raft_tests_plain")
 for program in "${programs[@]}"; do
   [[ -x $program ]] || { echo "$0: there is no program $program; build it first" >&2; exit 2; }
 done

@@ -79,9 +79,9 @@ raftlab_precompile(raftlab_precompiled)
 if(PROJECT_IS_TOP_LEVEL)  # another project gets no lab
   raftlab_precompile(solutions_precompiled)
   target_compile_options(solutions_precompiled PRIVATE ${raftlab_race_options} ${raftlab_assert_options})
-  raftlab_precompile(unwatched_precompiled)  # for ./lab test --coverage, and for a student's own tests
-  target_compile_options(unwatched_precompiled PRIVATE ${raftlab_assert_options})
-  set_target_properties(unwatched_precompiled PROPERTIES EXCLUDE_FROM_ALL ON)
+  raftlab_precompile(plain_precompiled)  # for ./lab test --coverage, and for a student's own tests
+  target_compile_options(plain_precompiled PRIVATE ${raftlab_assert_options})
+  set_target_properties(plain_precompiled PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()
 
 # raftlab_link(TARGET targets...): the target and its users in this project get our flags. Other projects keep their own.
@@ -101,20 +101,20 @@ function(raftlab_link target)
   endforeach()
 endfunction()
 
-# raftlab_watch(TARGET): the race detector sees the target's code. Its options must come after our other flags.
-function(raftlab_watch target)
+# raftlab_instrument(TARGET): the race detector sees the target's code. Its options must come after our other flags.
+function(raftlab_instrument target)
   target_compile_options(${target} PRIVATE $<TARGET_PROPERTY:raftlab_flags,INTERFACE_COMPILE_OPTIONS> ${raftlab_race_options}
                          ${raftlab_assert_options})
   target_precompile_headers(${target} REUSE_FROM solutions_precompiled)
 endfunction()
 
-# raftlab_library(NAME [QUICK|WATCHED|INTO lower] [SOURCES a.cc...] DEPS targets...): by default from all sources of the
-# current folder. A QUICK library runs faster, and takes longer to compile. The race detector sees the code of a WATCHED one.
+# raftlab_library(NAME [QUICK|INSTRUMENTED|INTO lower] [SOURCES a.cc...] DEPS targets...): by default from all sources of the
+# current folder. A QUICK library runs faster, and takes longer to compile. The race detector sees the code of a INSTRUMENTED one.
 #
 # Libraries that use the same templates compile faster as one unit. So with INTO, the archive of that lower library gets
 # the code, and NAME is an interface target. It has no DEPS of its own.
 function(raftlab_library name)
-  cmake_parse_arguments(ARG "QUICK;WATCHED" "INTO" "SOURCES;DEPS" ${ARGN})
+  cmake_parse_arguments(ARG "QUICK;INSTRUMENTED" "INTO" "SOURCES;DEPS" ${ARGN})
   if(NOT ARG_SOURCES)
     file(GLOB ARG_SOURCES CONFIGURE_DEPENDS *.cc)
   endif()
@@ -130,8 +130,8 @@ function(raftlab_library name)
   raftlab_link(${name} ${ARG_DEPS})
   if(ARG_QUICK)  # with -O2, g++ cannot use a header that was precompiled with -O1
     target_compile_options(${name} PRIVATE ${raftlab_quick_to_run})
-  elseif(ARG_WATCHED)
-    raftlab_watch(${name})
+  elseif(ARG_INSTRUMENTED)
+    raftlab_instrument(${name})
   else()
     target_precompile_headers(${name} REUSE_FROM raftlab_precompiled)
   endif()
@@ -266,9 +266,9 @@ function(raftlab_lab lab)
       "-D$<JOIN:$<REMOVE_DUPLICATES:$<TARGET_PROPERTY:${lab},COMPILE_DEFINITIONS>>,$<SEMICOLON>-D>"
       "-I$<JOIN:$<REMOVE_DUPLICATES:$<TARGET_PROPERTY:${lab},INCLUDE_DIRECTORIES>>,$<SEMICOLON>-I>")
   list(APPEND solution_options ${definitions} ${target_options} ${raftlab_assert_options} ${raftlab_unfinished_flags})
-  set(watched_precompiled solutions_precompiled)
-  set(unwatched_precompiled unwatched_precompiled)
-  foreach(kind watched unwatched)
+  set(instrumented_precompiled solutions_precompiled)
+  set(plain_precompiled plain_precompiled)
+  foreach(kind instrumented plain)
     set(${kind}_header -include ${PROJECT_BINARY_DIR}/CMakeFiles/${${kind}_precompiled}.dir/cmake_pch.hxx)
   endforeach()
   set(${lab}_include_options)
@@ -296,14 +296,14 @@ function(raftlab_lab lab)
   add_library(${lab}_for_editors OBJECT EXCLUDE_FROM_ALL ${sources})
   target_link_libraries(${lab}_for_editors PRIVATE ${lab})
   target_compile_options(${lab}_for_editors PRIVATE ${target_options})
-  raftlab_watch(${lab}_for_editors)
+  raftlab_instrument(${lab}_for_editors)
   set_target_properties(${lab}_for_editors PROPERTIES UNITY_BUILD OFF)
 
   # LAB_STAFF begin
   # For ./lab mutants, which compiles some of the objects anew and links them with the others.
   raftlab_include_options(includes ${lab})
   set(options ${solution_options} ${raftlab_solution_warnings} ${includes} ${raftlab_race_options} ${raftlab_variables_options}
-      ${watched_header})
+      ${instrumented_header})
   file(GENERATE OUTPUT ${PROJECT_BINARY_DIR}/${lab}/compiler_options.txt CONTENT "$<JOIN:${options},\n>\n"
        CONDITION $<COMPILE_LANGUAGE:CXX> TARGET ${solution_options_target})
   # LAB_STAFF end

@@ -9,8 +9,8 @@
 #   solution_our_folders                       all other places of Raftlab's headers
 #   solution_options                           for all code of a lab
 #   solution_options_target                    any target, because a generator expression about the compiler needs one
-#   watched_header, unwatched_header           the options that include the common headers, with and without the race detector
-#   watched_precompiled, unwatched_precompiled the targets or files that have these headers precompiled, if any
+#   instrumented_header, plain_header           the options that include the common headers, with and without the race detector
+#   instrumented_precompiled, plain_precompiled the targets or files that have these headers precompiled, if any
 
 # A replay needs the types of a lab's code to show its variables (sim/variables/README.md). It needs no locations of local
 # variables, which are slow to compute. These options change no machine code, so the grader goes without them.
@@ -107,12 +107,12 @@ function(raftlab_describe_solution lab)
   raftlab_request(STRING compiler ${CMAKE_CXX_COMPILER})
   raftlab_include_options(includes ${lab})
   set(options ${solution_options} ${raftlab_solution_warnings} ${includes})
-  raftlab_write_command(${lab}/objects.command ${options} ${raftlab_race_options} ${raftlab_variables_options} ${watched_header})
-  raftlab_precompiled_files(files ${watched_precompiled})
+  raftlab_write_command(${lab}/objects.command ${options} ${raftlab_race_options} ${raftlab_variables_options} ${instrumented_header})
+  raftlab_precompiled_files(files ${instrumented_precompiled})
   raftlab_request(LIST objects_depends ${files})
   raftlab_counting_options(counting ${lab})
-  raftlab_write_command(${lab}/covered.command ${options} ${counting} ${unwatched_header})
-  raftlab_precompiled_files(files ${unwatched_precompiled})
+  raftlab_write_command(${lab}/covered.command ${options} ${counting} ${plain_header})
+  raftlab_precompiled_files(files ${plain_precompiled})
   raftlab_request(LIST covered_depends ${files})
 
   set(linker ${CMAKE_LINKER})
@@ -145,7 +145,7 @@ function(raftlab_build_step target lab headers)
   list(TRANSFORM ARG_BYPRODUCTS PREPEND ${PROJECT_BINARY_DIR}/${lab}/)
   add_custom_target(${target} COMMAND ${solution_builder} ${PROJECT_BINARY_DIR} ${lab} ${ARG_UNPARSED_ARGUMENTS}
                     BYPRODUCTS ${ARG_BYPRODUCTS} COMMENT "Re-checking the solution of ${lab}" USES_TERMINAL VERBATIM)
-  foreach(needed ${watched_precompiled} ${headers})
+  foreach(needed ${instrumented_precompiled} ${headers})
     if(TARGET ${needed})
       add_dependencies(${target} ${needed})
     endif()
@@ -164,7 +164,7 @@ endfunction()
 function(raftlab_add_solution lab)
   set(folder ${PROJECT_BINARY_DIR}/${lab})
   raftlab_build_step(${lab}_joined ${lab} "" BYPRODUCTS joined.o program.o archived.txt solution_version.cc)
-  raftlab_build_step(${lab}_covered ${lab} "${unwatched_precompiled}" --covered BYPRODUCTS covered.o)
+  raftlab_build_step(${lab}_covered ${lab} "${plain_precompiled}" --covered BYPRODUCTS covered.o)
 
   # Only a library has a $<TARGET_FILE>. The step has linked this one already, so CMake's link only renews its date.
   add_library(${lab}_server MODULE ${folder}/joined.o)

@@ -59,7 +59,7 @@ class Client {
     program_internal::ServeOperate([this](const OperateArgs& args) {
       OperateReply reply;
       if (!args.operations.empty()) reply.answers = clerk_.Do(args.operations);
-      const sim::races::Unwatched unwatched;
+      const sim::races::Uninstrumented unwatched;
       reply.events = std::exchange(events_, {});
       return reply;
     });
@@ -80,7 +80,7 @@ class Client {
   }
 
   void Note(const Event& event) {
-    const sim::races::Unwatched unwatched;  // any fiber of the clerk may bring an event
+    const sim::races::Uninstrumented unwatched;  // any fiber of the clerk may bring an event
     events_.push_back(event);
   }
 
@@ -100,7 +100,7 @@ class Client {
   }
 
   AwaitReply AwaitEvent(const std::string& path) {
-    const sim::races::Unwatched unwatched;
+    const sim::races::Uninstrumented unwatched;
     events_.clear();
     Code code = clerk_.Do({Watched(Get(path))}).front().code;
     while (code == Code::kOk && events_.empty()) {

@@ -32,7 +32,7 @@ std::string_view OwnField(const Schema::Node& one, const Schema::Node& other) {
 
 void CheckType(std::string_view bytes, const labgob::Type& type) {
   if (!sim::races::SeeksMisuse()) return;
-  const sim::races::Unwatched unwatched;
+  const sim::races::Uninstrumented unwatched;
   if (bytes.starts_with(type.header)) return;
   const Schema::Node sent = OutermostType(bytes);
   const Schema::Node wanted = OutermostType(type.header);

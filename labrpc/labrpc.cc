@@ -141,7 +141,7 @@ std::optional<std::string> CallBytes(int to, std::string_view method, std::strin
                                      sim::Place place) {
   const sim::Entry entry;
   if (!method.empty()) sim::races::CheckObject(method.data());
-  const sim::races::Unwatched unwatched;
+  const sim::races::Uninstrumented unwatched;
   return Endpoint::Here().Call(to, method, std::move(args), place);
 }
 
@@ -159,7 +159,7 @@ void CannotDecode(std::string_view what, std::string_view method, const absl::St
 }
 
 void Serve(const Service& service) {
-  const sim::races::Unwatched unwatched;
+  const sim::races::Uninstrumented unwatched;
   Endpoint& endpoint = Endpoint::Here();
   for (const auto& [name, handler] : service.handlers_) {
     endpoint.Serve(name, handler, service.added_by_.at(name));

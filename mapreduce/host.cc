@@ -20,7 +20,7 @@ struct Host::Waiter {
 Host::Host() {
   labrpc::Service judge("Judge");
   judge.Handle<Answer>("Answer", [this](const Answer& answer) {
-    const sim::races::Unwatched unwatched;
+    const sim::races::Uninstrumented unwatched;
     const auto waiter = waiters_.extract(answer.id);
     if (waiter.empty()) return false;
     waiter.mapped()->answer = answer;
@@ -31,7 +31,7 @@ Host::Host() {
 }
 
 Answer Host::Ask(Request request) {
-  const sim::races::Unwatched unwatched;  // any fiber may ask
+  const sim::races::Uninstrumented unwatched;  // any fiber may ask
   request.id = ++last_id_;
   Waiter waiter;
   waiters_[request.id] = &waiter;

@@ -9,13 +9,13 @@
 namespace raft {
 
 bool ApplyChannel::Send(ApplyMsg msg, const char* file, int line) {
-  const sim::races::Unwatched unwatched;
+  const sim::races::Uninstrumented unwatched;
   if (sim::internal::Logging()) senders_.push_back(sim::OriginHere());
   return Channel::Send(std::move(msg), file, line);
 }
 
 std::optional<ApplyMsg> ApplyChannel::Receive(const char* file, int line) {
-  const sim::races::Unwatched unwatched;
+  const sim::races::Uninstrumented unwatched;
   std::optional<ApplyMsg> msg = Channel::Receive(file, line);
   if (!msg.has_value()) return msg;
   sim::Output output{.kind = sim::Output::Kind::kEvent,

@@ -11,7 +11,7 @@
 namespace raft {
 
 void Persister::Save(std::string state) {
-  const sim::races::Unwatched unwatched;  // a service may ask for the size at any time
+  const sim::races::Uninstrumented unwatched;  // a service may ask for the size at any time
   disk_.Wait();
   state_size_ = state.size();
   sim::Machine::Current()->Emit({.kind = sim::Output::Kind::kPersist, .bytes = std::move(state)});
@@ -20,7 +20,7 @@ void Persister::Save(std::string state) {
 void Persister::Save(std::string state, std::string snapshot) {
   disk_.Wait();
   // A service may read its snapshot on a fiber at boot, and cannot take Raft's mutex for that.
-  const sim::races::Unwatched unwatched;
+  const sim::races::Uninstrumented unwatched;
   // Saving the same bytes again keeps their buffer, which such a service may still be reading.
   if (snapshot != snapshot_) snapshot_ = std::move(snapshot);
   state_size_ = state.size();

@@ -42,7 +42,7 @@ void ServerBase::ServeJudge() {
   judge.Handle<std::string>("StartRead", [this](const std::string& id) { return Read(id); });
   judge.Handle<bool>("LargeBytes", [](bool) { return sim::Machine::Current()->LargeBytes(); });
   judge.Handle<SnapshotArgs>("Snapshot", [this](const SnapshotArgs& args) {
-    const sim::races::Unwatched unwatched;
+    const sim::races::Uninstrumented unwatched;
     snapshot_ = args;
     snapshot_came_.WakeAll();
     return SnapshotReply{};
@@ -55,7 +55,7 @@ void ServerBase::ServeJudge() {
 }
 
 SnapshotArgs ServerBase::AwaitSnapshot() {
-  const sim::races::Unwatched unwatched;
+  const sim::races::Uninstrumented unwatched;
   while (!snapshot_.has_value()) snapshot_came_.Wait(sim::WaitKind::kJudge, {__FILE__, __LINE__});
   return *std::exchange(snapshot_, std::nullopt);
 }

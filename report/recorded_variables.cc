@@ -61,14 +61,14 @@ class FactsOfThisRun final : public RunFacts {
   }
 
   std::string_view OwnPath(std::string_view path) override {
-    const races::Unwatched unwatched;
+    const races::Uninstrumented unwatched;
     answer_ = OwnSourcePath(std::string(path));
     return answer_;
   }
 
   std::string_view Decode(std::string_view bytes) override {
     if (!bytes.starts_with(static_cast<char>(labgob::kMagic))) return "";
-    const races::Unwatched unwatched;
+    const races::Uninstrumented unwatched;
     answer_ = labgob::Describe(bytes, kDecodedChars).value_or("");
     return answer_;
   }

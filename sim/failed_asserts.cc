@@ -25,7 +25,7 @@ std::vector<Warning>& AssertWarnings() {
 }  // namespace
 
 void NoteFailedAssert(const char* condition, const char* file, int line) {
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   static auto* const known = new std::set<std::pair<std::string_view, int>>;
   if (!known->emplace(file, line).second) return;
   const std::string place = Place{file, line}.ToString();

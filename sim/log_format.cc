@@ -75,7 +75,7 @@ void LogFormatted(Topic topic, const absl::UntypedFormatSpec& format,
   const bool is_formatted = absl::FormatUntyped(&line, format, args);
   if (is_formatted && !LeavesArgumentUnused(text, args)) return LogLine(topic, std::move(line));
   const Entry entry;
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   const std::string place = CurrentFiber() == nullptr ? "" : threads::PlaceOfCaller().ToString();
   const std::string complaint = absl::StrCat("wrong sim::Log format", place.empty() ? "" : " at ",
                                              place, ": ", DescribeMismatch(text, args));

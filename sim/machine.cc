@@ -94,7 +94,7 @@ void Machine::Boot(Program program, BootImage image) {
     program(image);
     booted_ = true;
     races::Release(this);  // for the handlers
-    const races::Unwatched unwatched;
+    const races::Uninstrumented unwatched;
     TakeInputs();  // waiting inputs compete with the fibers that the program has started
   });
   g_current = before;
@@ -185,7 +185,7 @@ int64_t Machine::LargeBytes() const { return large_bytes_ + LargeBytesInUse(); }
 
 void Machine::Emit(Output output) {
   constexpr size_t kUsualOutputs = 4;  // of a step
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   output.at = clock_;
   variables::NoteOutput(output);
   if (logging_ && id_ != kJudge && CurrentFiber() != nullptr) AddOrigin(&output);
@@ -197,17 +197,17 @@ void Machine::Emit(Output output) {
 }
 
 void Machine::Warn(const std::string& sentence) {
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   Warn(Warning{.text = sentence});
 }
 
 void Machine::Warn(const Warning& warning) {
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   if (warned_.insert(warning.text).second) Emit(OutputOfWarning(warning));
 }
 
 void Machine::Go(std::string name, std::function<void()> body, const void* started_by) {
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   if (id_ != kJudge && std::ssize(live_) == run_rules::kResources.count(3)) {
     Failure failure =
         FailureOf(run_rules::kResources,

@@ -44,7 +44,7 @@ const Frame& FrameOf(const void* return_address) {
 }
 
 Origin OriginOf(const std::string& fiber, const Trail& trail, const void* started_by) {
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   Origin origin{.fiber = fiber, .frames = {}, .start = FrameOf(started_by)};
   for (const void* address : trail) {
     if (address != nullptr) origin.frames.push_back(FrameOf(address));

@@ -20,12 +20,12 @@ void Acquire(const void* object);
 void Read(const volatile void* object, size_t bytes);
 
 // While this object lives, the detector ignores the memory accesses of the calling fiber.
-class Unwatched {
+class Uninstrumented {
  public:
-  Unwatched();
-  ~Unwatched();
-  Unwatched(const Unwatched&) = delete;
-  Unwatched& operator=(const Unwatched&) = delete;
+  Uninstrumented();
+  ~Uninstrumented();
+  Uninstrumented(const Uninstrumented&) = delete;
+  Uninstrumented& operator=(const Uninstrumented&) = delete;
 };
 
 // A function of an object that several fibers may use without a lock. The calls order their callers.
@@ -38,22 +38,22 @@ class Section {
 
  private:
   const void* const object_;
-  const Unwatched unwatched_;
+  const Uninstrumented uninstrumented_;
 };
 
 }  // namespace sim::races
 
 #ifdef __SANITIZE_THREAD__
-#define SIM_IS_WATCHED 1
+#define SIM_IS_INSTRUMENTED 1
 #elif defined(__has_feature)
-#define SIM_IS_WATCHED __has_feature(thread_sanitizer)
+#define SIM_IS_INSTRUMENTED __has_feature(thread_sanitizer)
 #else
-#define SIM_IS_WATCHED 0
+#define SIM_IS_INSTRUMENTED 0
 #endif
 
 // The system's libraries are not instrumented. So a watched source calls the detector's versions of
 // these functions (races/runtime.cc). The assembler renames them, so each way of linking works.
-#if SIM_IS_WATCHED
+#if SIM_IS_INSTRUMENTED
 asm(R"(
 .set memcpy, __tsan_memcpy
 .set memmove, __tsan_memmove

@@ -135,7 +135,7 @@ template <class T>
 // If the format does not fit the arguments, the line names the mismatch and its place.
 template <class... Args>
 void Log(Topic topic, const absl::FormatSpec<Args...>& format, const Args&... args) {
-#if SIM_IS_WATCHED
+#if SIM_IS_INSTRUMENTED
   (internal::ReadArgument(args), ...);
 #endif
   if (internal::Logging()) internal::LogFormatted(topic, format, {absl::FormatArg(args)...});

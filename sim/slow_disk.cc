@@ -9,7 +9,7 @@ namespace sim {
 
 void SlowDisk::Wait() {
   if (slowest_save_ <= absl::ZeroDuration()) return;
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   const uint64_t turn = begun_++;
   sim::SleepFor(Random::Duration(absl::ZeroDuration(), slowest_save_));
   while (ended_ != turn) save_ended_.Wait(WaitKind::kSleep, {__FILE__, __LINE__});

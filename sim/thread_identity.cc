@@ -16,20 +16,20 @@ ThreadIdentity::ThreadIdentity() {
 ThreadIdentity::~ThreadIdentity() = default;
 
 void ThreadIdentity::CopyFromCaller() {
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   id_ = CurrentFiber()->thread->id;
   storage_ = CurrentFiber()->thread->storage;
 }
 
 ThreadIdentity::Scope::Scope(ThreadIdentity* identity) {
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   if (identity->storage_ == nullptr) identity->CopyFromCaller();
   own_id_ = std::exchange(CurrentFiber()->thread->id, identity->id_);
   own_storage_ = threads::ExchangeStorage(identity->storage_);
 }
 
 ThreadIdentity::Scope::~Scope() {
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   CurrentFiber()->thread->id = own_id_;
   threads::ExchangeStorage(std::move(own_storage_));
 }

@@ -40,7 +40,7 @@ bool Windows::Take(const Input& input) {
 }
 
 void Windows::Pass(Kind kind, Place place) {
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   Fiber* const self = CurrentFiber();
   const std::string name = NameOfWindow(kind, place, *self);
   ++self->windows;

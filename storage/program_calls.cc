@@ -20,7 +20,7 @@ FolderImage FolderOf(const sim::BootImage& image) {
 
 // For the log, an operation is no wait. So the fiber may keep its mutexes meanwhile.
 Receipt AskJudge(const Operation& operation) {
-  const sim::races::Unwatched unwatched;  // the race detector reads the list of locks
+  const sim::races::Uninstrumented unwatched;  // the race detector reads the list of locks
   sim::Fiber* const self = sim::CurrentFiber();
   std::vector<sim::HeldLock> held = std::exchange(self->held, {});
   const auto receipt = labrpc::ClientEnd(sim::kJudge).Call<Receipt>(kOperate, operation);

@@ -47,10 +47,10 @@ if(own_labs)
   set(solution_options ${options} -w -DLAB_SOLUTION=1 "-I${PROJECT_BINARY_DIR}/precompiled" "-I${tree}"
       $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000> $<$<CXX_COMPILER_ID:GNU>:-fno-var-tracking>
       "-ffile-prefix-map=${tree}/=" "-fdebug-prefix-map=${PROJECT_BINARY_DIR}=")
-  set(watched_precompiled "${programs}/grading/precompiled.h.gch")
-  set(watched_header -include cmake/precompiled.h)
+  set(instrumented_precompiled "${programs}/grading/precompiled.h.gch")
+  set(instrumented_header -include cmake/precompiled.h)
   file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/precompiled/cmake ${PROJECT_BINARY_DIR}/tests)
-  file(CREATE_LINK "${watched_precompiled}" ${PROJECT_BINARY_DIR}/precompiled/cmake/precompiled.h.gch SYMBOLIC)
+  file(CREATE_LINK "${instrumented_precompiled}" ${PROJECT_BINARY_DIR}/precompiled/cmake/precompiled.h.gch SYMBOLIC)
   file(CREATE_LINK "${programs}/tests/node_host" ${PROJECT_BINARY_DIR}/tests/node_host SYMBOLIC)
   add_custom_target(node_host)
   foreach(lab ${all_labs})

@@ -23,10 +23,10 @@ raftlab_program(counter_tests ${CMAKE_CURRENT_BINARY_DIR}/counter_test.cc raftla
 # Small servers and tests, of which many fail on purpose.
 add_executable(probes probes.cc)
 target_link_libraries(probes PRIVATE raftlab::harness)
-raftlab_watch(probes)
+raftlab_instrument(probes)
 add_executable(callback_tests callbacks_test.cc)
 target_link_libraries(callback_tests PRIVATE raftlab::harness)
-raftlab_watch(callback_tests)
+raftlab_instrument(callback_tests)
 raftlab_check(library_callbacks ABOUT callback_tests COMMAND $<TARGET_FILE:callback_tests> --seeds 2)
 
 set(test python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/library_test.py ${PROJECT_BINARY_DIR})

@@ -1,7 +1,7 @@
 # Small programs in standard C++, right and wrong ones. They are compiled as a student's code is, and run in both modes.
 add_library(standard_programs MODULE programs.cc assumptions.cc findings.cc habits.cc right_programs.cc wrong_programs.cc)
 target_link_libraries(standard_programs PRIVATE raftlab_flags)
-raftlab_watch(standard_programs)
+raftlab_instrument(standard_programs)
 target_compile_options(standard_programs PRIVATE -w)  # the compiler sees some of the mistakes
 target_link_options(standard_programs PRIVATE -Wl,-Bsymbolic)
 

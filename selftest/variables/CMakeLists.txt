@@ -12,7 +12,7 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/selftest)  # a program 
 
 raftlab_objects(zoo_runs SOURCES zoo_runs.cc DEPS test_harness)
 add_executable(zoo zoo.cc)
-raftlab_watch(zoo)
+raftlab_instrument(zoo)
 target_compile_options(zoo PRIVATE ${raftlab_variables_options})
 target_link_libraries(zoo PRIVATE zoo_runs local_host)
 add_dependencies(zoo raftlab_variables)

@@ -65,7 +65,8 @@ void TrackCopy(const char* from) {
 
 void TrackAssignments(const void* at, size_t bytes, bool is_write) {
   if (kFillCallsWriteHook) return;
-  const Unwatched unwatched;  // the linker may choose a project's instrumented copy of std::min
+  const Uninstrumented
+      unwatched;  // the linker may choose a project's instrumented copy of std::min
   const std::span access(static_cast<const char*>(at), std::min(bytes, kMostTrackedBytes));
   const bool may_be_copy = !is_write && access.size() == g_last_write.size();
   if (may_be_copy) return TrackCopy(access.data());

@@ -304,8 +304,8 @@ void Acquire(const void* object) {
   Tick(g_running);
 }
 
-Unwatched::Unwatched() { Ignore(+1); }
-Unwatched::~Unwatched() { Ignore(-1); }
+Uninstrumented::Uninstrumented() { Ignore(+1); }
+Uninstrumented::~Uninstrumented() { Ignore(-1); }
 
 Section::Section(const void* object) : object_(object) {
   CheckObject(object_);

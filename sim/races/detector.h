@@ -56,7 +56,7 @@ void Touch(const void* address, size_t bytes, bool is_write, const void* code);
 void Forget(const void* block, size_t bytes);
 
 // Begins (+1) or ends (-1) a stretch in which the running fiber's accesses are ignored. Stretches
-// may nest. Where both ends are in one scope, use Unwatched (race_hooks.h).
+// may nest. Where both ends are in one scope, use Uninstrumented (race_hooks.h).
 void Ignore(int step);
 
 }  // namespace sim::races

@@ -165,13 +165,13 @@ Origin LastOwner(const Fiber& stack, const void* address) {
 
 [[gnu::noinline]] void TellDeadLocal(const Fiber& stack, const void* address, const char* verb) {
   if (!SeeksMisuse()) return;
-  const Unwatched unwatched;
+  const Uninstrumented unwatched;
   TellMemoryError(absl::StrCat(verb, " a local variable of a function that has returned"),
                   LastOwner(stack, address));
 }
 
 [[gnu::noinline]] void TellFreed(const FreedBlock* block, const void* address, const char* verb) {
-  const Unwatched unwatched;
+  const Uninstrumented unwatched;
   if (block == nullptr)
     return TellMemoryError(
         absl::StrCat(verb, " freed memory, or memory beside a container's elements"));

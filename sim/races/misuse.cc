@@ -21,7 +21,7 @@ std::vector<Origin>& Told() {
 }
 
 void Tell(const std::string& what, Origin cause, bool is_memory_error) {
-  const Unwatched unwatched;
+  const Uninstrumented unwatched;
   Origin use = OriginHere();
   use.note = absl::StrCat("the fiber \"", use.fiber, "\" ", what);
   use.is_memory_error = is_memory_error;

@@ -51,7 +51,7 @@ std::span<const SharedWord> SharedWords() {
 void NoteIfStatic(const void* address, bool is_write) {
   if (g_shared_records == nullptr) return;
   if (address < data_start || address >= end_of_data) return;
-  const Unwatched unwatched;
+  const Uninstrumented unwatched;
   static auto* const uses = new std::unordered_map<const void*, WordUse>;
   const uint64_t user = threads::OwnProcess().random_bits;  // differs in each incarnation
   const auto [entry, is_new] = uses->try_emplace(address);

@@ -81,7 +81,7 @@ SiteId SiteHere(const Fiber& self) {
   for (size_t tries = 0; tries < kMostTries; ++tries) {
     const auto id = static_cast<SiteId>(1 + (hash + tries) % (kPlaces - 1));
     if (g_sites[id].site == nullptr) {
-      const Unwatched unwatched;
+      const Uninstrumented unwatched;
       g_sites[id] = {hash,
                      new Site{self.name, trail, self.started_by, self.held, self.native_locks}};
     }
@@ -92,7 +92,7 @@ SiteId SiteHere(const Fiber& self) {
 
 void Report(Side earlier, Side later, const void* address) {
   if (earlier.site == 0 || later.site == 0) return;
-  const Unwatched unwatched;
+  const Uninstrumented unwatched;
   // One missing lock makes many pairs of accesses race. To report that mistake once, races are
   // deduplicated by the fiber that holds fewer locks, which is the likely culprit.
   const auto blame = [](Side side) {

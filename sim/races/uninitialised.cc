@@ -88,7 +88,7 @@ bool IsNewSuspect(Suspect::Kind kind, uint64_t instruction) {
 }
 
 void EmitSuspect(Suspect::Kind kind, const Trail& trail, std::string_view what) {
-  const Unwatched unwatched;
+  const Uninstrumented unwatched;
   if (!SeeksMisuse() || !IsNewSuspect(kind, FrameOf(trail.front()).offset)) return;
   const Fiber& self = *CurrentFiber();
   Origin origin = OriginOf(self.name, trail, self.started_by);
@@ -120,7 +120,7 @@ void SetRefill(Refill refill) {
 const Refill& CurrentRefill() { return TheRefill(); }
 
 void NotePatternRead(void* at, size_t bytes, const void* code) {
-  const Unwatched unwatched;
+  const Uninstrumented unwatched;
   auto* const value = static_cast<uint8_t*>(at);
   const bool is_local_pattern = bytes > 1 && *value == labgob::kFillOfLocals;
   if (is_local_pattern && IsAssignedPattern(at)) g_has_loaded_constant = true;
@@ -143,7 +143,7 @@ extern "C" {
 // labgob calls this when it encodes a field that holds a fill pattern.
 void __sim_unset_field(const char* type, const char* field) {
   if (g_checked == nullptr || !std::exchange(g_has_just_read_pattern, false)) return;
-  const Unwatched unwatched;
+  const Uninstrumented unwatched;
   const bool is_local = g_pattern_read.byte == labgob::kFillOfLocals;
   EmitSuspect(is_local ? Suspect::Kind::kLocalField : Suspect::Kind::kField, g_pattern_read.trail,
               absl::StrCat("sends or saves the field ", labgob::NameInSignature(type), "::", field,

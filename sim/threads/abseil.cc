@@ -24,12 +24,12 @@ namespace {
                                             Nanos deadline) {
   if (Self() == nullptr) return true;
   const Entry entry;
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   return (Lock::At(mutex).*take)(deadline) == 0;
 }
 
 void GiveOurs(absl::Mutex* mutex) {
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   // LockWhen has no wrapper, so a fiber may hold Abseil's lock without the simulated one.
   if (Self() != nullptr && Lock::At(mutex).is_mine()) Lock::At(mutex).Give();
 }

@@ -52,7 +52,7 @@ std::string MarkOf(std::span<const void* const> callers, const Module& program) 
 
 Place PlaceOfCaller() {
   static auto* const marks = new std::unordered_map<uint64_t, std::string>;
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   const Fiber& self = *CurrentFiber();
   if (self.machine->id() == kJudge) return {"(the test)", 0};
   const Module& program = OwnProcess().program;

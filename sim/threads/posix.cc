@@ -39,7 +39,7 @@
   SIM_DEFINE(Result, name, parameters) {                                    \
     if (!(condition)) return SIM_REAL_LIKE(Our_##name, name) arguments;     \
     const Entry entry;                                                      \
-    const races::Unwatched unwatched;                                       \
+    const races::Uninstrumented unwatched;                                  \
     return __VA_ARGS__;                                                     \
   }
 #define SIM_REPLACE(...) SIM_REPLACE_IF(Self() != nullptr, int, __VA_ARGS__)
@@ -171,7 +171,7 @@ SIM_DEFINE(int, pthread_create,
   SIM_REQUIRE(Self() != nullptr,
               "only a fiber can start a thread, and not the initialiser of a global variable");
   const Entry entry;
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   return Create(id, attributes, body, argument);
 }
 

@@ -34,7 +34,7 @@ void RunThread(void* (*body)(void*), void* argument) {
     result = exit.result;
   }
   EndThread();
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   const auto found = OwnProcess().joinable.find(Self()->thread->id);
   if (found == OwnProcess().joinable.end()) return;
   Joinable& joinable = found->second;
@@ -110,7 +110,7 @@ void SwitchStorage(Fiber* from, Fiber* to) {
 }
 
 PooledThread::PooledThread() {
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   auto& pool = OwnProcess().pool;
   if (pool.empty()) return;
   races::Acquire(pool.back().get());
@@ -119,7 +119,7 @@ PooledThread::PooledThread() {
 }
 
 PooledThread::~PooledThread() {
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   if (!CurrentFiber()->thread->storage->HasChanged()) return;
   if (own_ == nullptr) own_ = std::make_shared<Storage>();
   races::Release(OwnProcess().pool.emplace_back(ExchangeStorage(std::move(own_))).get());

@@ -188,7 +188,7 @@ int PassBarrier(const void* object) {
 }
 
 void BeginFirstUse(const void* object) {
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   if (g_first_users == nullptr) g_first_users = new std::map<const void*, const Fiber*>;
   while (!g_first_users->emplace(object, Self()).second) {
     const Entry entry;
@@ -203,7 +203,7 @@ void BeginFirstUse(const void* object) {
 }
 
 void EndFirstUse(const void* object) {
-  const races::Unwatched unwatched;
+  const races::Uninstrumented unwatched;
   g_first_users->erase(object);
   if (const auto waiters = OwnProcess().queues.extract(object)) waiters.mapped().WakeAll();
 }

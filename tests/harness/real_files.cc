@@ -68,7 +68,7 @@ void NoteRead(const char* path, const void* return_address) {
   if (g_simulated_disk == nullptr || !sim::threads::IsOnNode()) return;
   const bool has_path = path != nullptr && *path != '\0';
   if (!has_path || g_file_warnings == kMostFileWarnings || IsOfSystem(path)) return;
-  const sim::races::Unwatched unwatched;
+  const sim::races::Uninstrumented unwatched;
   // The system's libraries have no frame pointers, so this unwinds the stack.
   std::array<void*, 32> frames = {};
   const auto end = frames.begin() + backtrace(frames.data(), frames.size());

@@ -47,7 +47,7 @@ target_compile_definitions(runner PRIVATE RAFTLAB_GCOV="${RAFTLAB_GCOV}")
 # server's program is built with, so that both speak the same C++.
 separate_arguments(options UNIX_COMMAND "-std=c++${CMAKE_CXX_STANDARD} ${CMAKE_CXX_FLAGS_RELEASE}")
 list(APPEND options ${raftlab_code_options} ${raftlab_code_definitions} ${raftlab_assert_options})
-set(raftlab_unwatched_options ${options} PARENT_SCOPE)
+set(raftlab_plain_options ${options} PARENT_SCOPE)
 list(APPEND options ${raftlab_race_options})
 set(raftlab_students_options ${options} PARENT_SCOPE)
 list(JOIN options " " options)

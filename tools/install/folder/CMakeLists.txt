@@ -92,16 +92,16 @@ list(PREPEND solution_options ${flags})
 execute_process(COMMAND ${CMAKE_CXX_COMPILER} ${options} ${raftlab_race_options} "-I${programs}" "-I${share}" -Werror=invalid-pch -H
                         -include cmake/precompiled.h -fsyntax-only -x c++ /dev/null
                 WORKING_DIRECTORY ${PROJECT_BINARY_DIR} OUTPUT_QUIET ERROR_VARIABLE read)
-set(watched_precompiled "${programs}/cmake/precompiled.h.gch")
-set(watched_header -include cmake/precompiled.h)
+set(instrumented_precompiled "${programs}/cmake/precompiled.h.gch")
+set(instrumented_header -include cmake/precompiled.h)
 if(NOT read MATCHES "^! ")
   add_library(raftlab_precompiled OBJECT "${share}/cmake/precompiled.cc")
   target_compile_options(raftlab_precompiled PRIVATE ${raftlab_race_options})
   target_precompile_headers(raftlab_precompiled PRIVATE "${share}/cmake/precompiled.h")
-  set(watched_precompiled raftlab_precompiled)
-  set(watched_header -include ${PROJECT_BINARY_DIR}/CMakeFiles/raftlab_precompiled.dir/cmake_pch.hxx)
+  set(instrumented_precompiled raftlab_precompiled)
+  set(instrumented_header -include ${PROJECT_BINARY_DIR}/CMakeFiles/raftlab_precompiled.dir/cmake_pch.hxx)
 endif()
-set(unwatched_header "-include${share}/cmake/precompiled.h")  # the precompiled headers do not fit
+set(plain_header "-include${share}/cmake/precompiled.h")  # the precompiled headers do not fit
 
 # ---- The framework. ----
 
@@ -118,7 +118,7 @@ function(raftlab_link_player name lab)
 endfunction()
 function(raftlab_own_test_code name lab)
   add_library(${name} OBJECT ${ARGN})
-  target_compile_options(${name} PRIVATE ${unwatched_header} "-iquote${${lab}_root}/tests/${lab}" "-I${share}/report")
+  target_compile_options(${name} PRIVATE ${plain_header} "-iquote${${lab}_root}/tests/${lab}" "-I${share}/report")
   set_source_files_properties(${${lab}_own_tests} PROPERTIES COMPILE_OPTIONS "-includetests/harness/own_tests.h")
 endfunction()
 function(raftlab_test_program name lab host)
@@ -143,7 +143,7 @@ endfunction()
 
 function(add_course_code name kind)
   add_library(${name} ${kind} ${ARGN})
-  target_compile_options(${name} PRIVATE ${unwatched_header} "-iquote${PROJECT_SOURCE_DIR}/course" "-I${share}/report"
+  target_compile_options(${name} PRIVATE ${plain_header} "-iquote${PROJECT_SOURCE_DIR}/course" "-I${share}/report"
                          "-ffile-prefix-map=${PROJECT_SOURCE_DIR}/course/=")
   # An include without a folder may mean a header of Raftlab, as if the source lay beside it.
   foreach(source ${ARGN})
