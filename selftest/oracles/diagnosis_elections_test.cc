@@ -24,7 +24,7 @@ TEST_F(Elections, OnlyASilentRunHasWrittenNothingYet) {
 TEST_F(Elections, AnUnknownTermIsNotZero) {
   Wait(5000);
   EXPECT_THAT(Told(kElection), HasSubstr("No server has sent any message. =>"));
-  Scene alone = scene();
+  FailureState alone = failure_state();
   alone.servers.count = 1;
   const auto seen = [&] { return HealthOf(alone).blocked.value_or(Diagnosis()).seen; };
   EXPECT_THAT(seen(), testing::ElementsAre(HasSubstr("its term is unknown")));
@@ -36,8 +36,8 @@ TEST_F(Elections, AnUnknownTermIsNotZero) {
 TEST_F(Elections, AReplyThatShowsItsOwnCodeNeedsNoGuess) {
   Stand(0, 1, true);
   Append(1, {.reply = {}}, labrpc::Call::State::kReplySent);
-  const Diagnosis found =
-      DiagnosisOf(scene(), sim::FailureOf(raft_rules::kNewestTerm), 1).value_or(Diagnosis());
+  const Diagnosis found = DiagnosisOf(failure_state(), sim::FailureOf(raft_rules::kNewestTerm), 1)
+                              .value_or(Diagnosis());
   EXPECT_EQ(found.step, "");
   EXPECT_THAT(found.servers, testing::ElementsAre(1, 0));
 }
@@ -46,7 +46,7 @@ TEST_F(Elections, AMinorityIsNotBlamed) {
   is_linked_ = false;
   Wait(5000);
   EXPECT_EQ(Told(kElection), "");
-  EXPECT_THAT(HealthOf(scene()).summary, HasSubstr("No majority"));
+  EXPECT_THAT(HealthOf(failure_state()).summary, HasSubstr("No majority"));
 }
 
 TEST_F(Elections, VotesAreNotCounted) {

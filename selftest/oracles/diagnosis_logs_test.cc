@@ -29,7 +29,7 @@ TEST_F(Logs, ABusyClusterIsNotBlocked) {
     Apply({0, 1, 2}, index - 1);
     ASSERT_EQ(Told(), "") << index;
   }
-  EXPECT_EQ(HealthOf(scene()).summary,
+  EXPECT_EQ(HealthOf(failure_state()).summary,
             "n0 leads term 1. Index 48 is committed, and the last applied index is 48 on n0, 48 on "
             "n1, 48 on n2.");
 }
@@ -43,9 +43,9 @@ TEST_F(Logs, OneRefusalIsNormal) {
 
 TEST_F(Logs, ASilentServerIsNoLeader) {
   CommitOnAll();
-  EXPECT_EQ(HealthOf(scene()).leader, 0);
+  EXPECT_EQ(HealthOf(failure_state()).leader, 0);
   Wait(10'000);
-  EXPECT_EQ(HealthOf(scene()).leader, std::nullopt);
+  EXPECT_EQ(HealthOf(failure_state()).leader, std::nullopt);
 }
 
 TEST_F(Logs, ALeaderRefusesCommands) {
@@ -166,7 +166,7 @@ TEST_F(Logs, AWrongSnapshotComesFromARestartedLeader) {
 TEST_F(Logs, TheIndexOfAServiceSnapshotIsUnknown) {
   CommitOnAll();
   digest_.Booted(2, 0, now_, /*has_snapshot=*/true);
-  EXPECT_THAT(HealthOf(scene()).summary, HasSubstr("5 on n1, unknown on n2"));
+  EXPECT_THAT(HealthOf(failure_state()).summary, HasSubstr("5 on n1, unknown on n2"));
 }
 
 TEST_F(Logs, AFollowerRefusesAnIndexInsideItsSnapshot) {
@@ -178,8 +178,8 @@ TEST_F(Logs, AFollowerRefusesAnIndexInsideItsSnapshot) {
 
 TEST_F(Logs, AnEntryOutOfOrderShowsTheDeliveryBeforeIt) {
   digest_.Applied(0, {.kind = raft::ApplyMsg::Kind::kSnapshot, .index = 9}, now_, /*act=*/7);
-  const Diagnosis found =
-      DiagnosisOf(scene(), sim::FailureOf(raft_rules::kApplyOrder), 0).value_or(Diagnosis());
+  const Diagnosis found = DiagnosisOf(failure_state(), sim::FailureOf(raft_rules::kApplyOrder), 0)
+                              .value_or(Diagnosis());
   EXPECT_THAT(found.seen, testing::ElementsAre(HasSubstr("a snapshot through index 9")));
   EXPECT_THAT(found.traced_outputs, testing::ElementsAre(7));
 }
@@ -194,7 +194,8 @@ TEST_F(Logs, NoCommitAndNoApply) {
   Beat(calm_, calm_);
   EXPECT_THAT(Told(), Guesses(guesses::kIdleApplier));
   // The report lists the fibers of this server.
-  EXPECT_THAT(HealthOf(scene()).blocked.value_or(Diagnosis()).servers, testing::ElementsAre(0));
+  EXPECT_THAT(HealthOf(failure_state()).blocked.value_or(Diagnosis()).servers,
+              testing::ElementsAre(0));
   Apply({0}, 5);
   EXPECT_THAT(Told(), Guesses(guesses::kFollowerAppliesNothing));
   Apply({1, 2}, 5);
@@ -243,7 +244,7 @@ TEST_F(Logs, HostileNumbersDoNoHarm) {
 
 TEST_F(Logs, DoesNotBlameTheOnlyServerOfAService) {
   digest_.Applied(0, {.index = 1, .term = 1}, now_);
-  Scene alone = scene();
+  FailureState alone = failure_state();
   alone.servers.count = 1;
   alone.has_service = true;
   alone.now += 10 * kOverdue;
@@ -277,12 +278,12 @@ TEST_F(Logs, ACrashShowsTheSnapshot) {
   CommitWithoutN2();
   Install(1, 5);
   Append(1, {.previous = 7}, labrpc::Call::State::kHandling);
-  const Diagnosis found = DiagnosisOf(scene(), crash, 1).value_or(Diagnosis());
+  const Diagnosis found = DiagnosisOf(failure_state(), crash, 1).value_or(Diagnosis());
   EXPECT_THAT(found.seen, testing::ElementsAre("n1 has a snapshot through index 5."));
   EXPECT_EQ(found.step, "");
-  EXPECT_FALSE(DiagnosisOf(scene(), crash, 2).has_value());
+  EXPECT_FALSE(DiagnosisOf(failure_state(), crash, 2).has_value());
   const sim::Failure deadlock{.verdict = sim::Verdict::kDeadlock, .backtrace = {{}}};
-  EXPECT_FALSE(DiagnosisOf(scene(), deadlock, 1).has_value());
+  EXPECT_FALSE(DiagnosisOf(failure_state(), deadlock, 1).has_value());
 }
 
 TEST_F(Logs, ATermAtIndexZeroIsTheMistakeOfTheSender) {
@@ -304,7 +305,7 @@ TEST_F(Logs, ARestartWithoutItsSnapshotSuspectsTheSave) {
 TEST_F(Logs, TheRaftBelowAServiceIsNoSuspect) {
   CommitWithoutN2();
   Beat(calm_, {});
-  Scene below = scene();
+  FailureState below = failure_state();
   below.has_service = true;
   const Diagnosis found = HealthOf(below).blocked.value_or(Diagnosis());
   EXPECT_THAT(found.seen, testing::Not(testing::IsEmpty()));
@@ -316,7 +317,7 @@ TEST_F(Logs, ALeaderCrashesAtTheHeartbeatAfterARefusal) {
   Append(2, {.previous = 5, .reply = {.term = 1}});
   Wait(100);
   const sim::Failure crash{.verdict = sim::Verdict::kCrash, .backtrace = {{}}};
-  EXPECT_THAT(DiagnosisOf(scene(), crash, 0).value_or(Diagnosis()).seen,
+  EXPECT_THAT(DiagnosisOf(failure_state(), crash, 0).value_or(Diagnosis()).seen,
               testing::Contains(HasSubstr("n2 had just rejected its prevLogIndex 5")));
 }
 
@@ -324,7 +325,7 @@ TEST_F(Logs, AWrongRefusalShowsTheCodeOfThatReply) {
   CommitWithoutN2();
   Beat(calm_, {.reply = {.term = 1}});
   // The last traced output is the arrival of that reply.
-  EXPECT_THAT(HealthOf(scene()).blocked.value_or(Diagnosis()).traced_outputs,
+  EXPECT_THAT(HealthOf(failure_state()).blocked.value_or(Diagnosis()).traced_outputs,
               testing::ElementsAre(traced_outputs_ - 1));
 }
 

@@ -17,7 +17,7 @@
 #include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
 #include "raft/messages.h"
-#include "tests/oracles/diagnosis/scene.h"
+#include "tests/oracles/diagnosis/failure_state.h"
 #include "tests/oracles/rules.h"
 
 namespace tests::diagnosis {
@@ -115,7 +115,7 @@ class Script : public ::testing::Test {
     Apply({0, 1}, 5);
   }
 
-  Scene scene() const {
+  FailureState failure_state() const {
     return {.digest = digest_,
             .servers = kServers,
             .now = now_,
@@ -127,7 +127,7 @@ class Script : public ::testing::Test {
   // The facts, "=>", and the guess. Empty without a diagnosis.
   std::string Told(const sim::Rule& rule = raft_rules::kAgreement,
                    std::optional<NodeId> in_step = std::nullopt) const {
-    const Found found = DiagnosisOf(scene(), sim::FailureOf(rule), in_step);
+    const Found found = DiagnosisOf(failure_state(), sim::FailureOf(rule), in_step);
     if (!found.has_value() || found->empty()) return "";
     return absl::StrJoin(found->seen, " ") + " => " + found->step;
   }

@@ -44,7 +44,7 @@ namespace tests {
 
 namespace diagnosis {
 class Digest;
-struct Scene;
+struct FailureState;
 }  // namespace diagnosis
 class SituationWatch;
 
@@ -288,7 +288,7 @@ class Cluster : public BasicCluster {
   void EndFaultsAndSchedule();
   // Commits more entries than a compacted log may hold, or fewer if `is_enough` says so.
   void CommitLongLog(int servers, const std::function<bool()>& is_enough);
-  diagnosis::Scene SceneNow() const;
+  diagnosis::FailureState FailureStateNow() const;
   std::optional<sim::Diagnosis> Diagnose(const sim::Failure& failure,
                                          std::optional<sim::NodeId> in_step) const;
 

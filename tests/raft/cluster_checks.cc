@@ -15,7 +15,7 @@
 #include "sim/world/excuses.h"
 #include "sim/world/occasions.h"
 #include "tests/harness/plural.h"
-#include "tests/oracles/diagnosis/scene.h"
+#include "tests/oracles/diagnosis/failure_state.h"
 #include "tests/oracles/guesses.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"

@@ -11,7 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "tests/cluster/shown.h"
-#include "tests/oracles/diagnosis/scene.h"
+#include "tests/oracles/diagnosis/failure_state.h"
 #include "tests/raft/cluster.h"
 
 namespace tests {
@@ -85,7 +85,7 @@ diagnosis::Found FindBusiestCaller(const labrpc::Network& network, int nodes) {
 
 }  // namespace
 
-diagnosis::Scene Cluster::SceneNow() const {
+diagnosis::FailureState Cluster::FailureStateNow() const {
   return {
       .digest = *digest_,
       .servers = servers_,
@@ -138,7 +138,7 @@ std::vector<std::string> Cluster::DescribeServers() const {
 
 RaftHealth Cluster::Health() const {
   const OtherRules* const other = messages_.other_rules();
-  if (other == nullptr && !options_.service_states) return diagnosis::HealthOf(SceneNow());
+  if (other == nullptr && !options_.service_states) return diagnosis::HealthOf(FailureStateNow());
   RaftHealth health{.committed = last_committed()};
   for (int server = 0; server < size(); ++server) {
     health.applied.push_back(applies_.last_applied(NodeOf(server)));
@@ -157,7 +157,7 @@ void Cluster::AddFacts(bool is_late, sim::Diagnosis* diagnosis) const {
         health.blocked.has_value() && (size() > 1 || !health.blocked->step.empty());
     if (is_blocked) {
       *diagnosis = *health.blocked;
-      diagnosis::AddRestart(SceneNow(), &raft_rules::kAgreement, diagnosis);
+      diagnosis::AddRestart(FailureStateNow(), &raft_rules::kAgreement, diagnosis);
       if (!diagnosis->seen.empty()) diagnosis->seen.front().insert(0, context);
     } else if (health.needs_own_entry) {
       diagnosis->step = raft_guesses::kNoEntryOfOwnTerm.Text();
@@ -188,7 +188,7 @@ std::optional<sim::Diagnosis> Cluster::Diagnose(const sim::Failure& failure,
     if (other != nullptr && failure.rule != nullptr) found.step = other->WhereToLook(*failure.rule);
     return found;
   }
-  diagnosis::Found found = diagnosis::DiagnosisOf(SceneNow(), failure, in_step);
+  diagnosis::Found found = diagnosis::DiagnosisOf(FailureStateNow(), failure, in_step);
   if (found.has_value() || failure.rule != &sim::run_rules::kRealTime) {
     return found;
   }

@@ -114,38 +114,38 @@ bool IsConsent(const Call& reply) {
 // What a server must be able to do without the message, before the message can be blamed.
 enum class Premise { kWinsWithVote, kKeepsLeading };
 
-// Delivers the message of one scene, and checks the server's reaction. The oracles check the term and
+// Delivers the message of one setup, and checks the server's reaction. The oracles check the term and
 // the verdict of each reply, second votes, and leaders without a majority.
 class Trial {
  public:
   Trial(Cluster& cluster, Director& director, Arranger& arranger, const Encounter& encounter,
-        const Scene& scene, bool is_premise_checked)
+        const Setup& setup, bool is_premise_checked)
       : cluster_(cluster),
         director_(director),
         arranger_(arranger),
         encounter_(encounter),
-        scene_(scene),
+        setup_(setup),
         is_premise_checked_(is_premise_checked) {}
 
   // Set if the check has found a fault that it can report only after a control.
   std::optional<Premise> open_premise() const { return open_premise_; }
 
-  // The control: the same scene without its message.
+  // The control: the same setup without its message.
   bool Holds(Premise premise) {
-    if (premise == Premise::kWinsWithVote) return scene_.vote.has_value() && WinsWithVote();
+    if (premise == Premise::kWinsWithVote) return setup_.vote.has_value() && WinsWithVote();
     SleepMillis(2 * kStepDownMillis);
     return State().is_leader;
   }
 
   void CheckReaction() {
     const std::optional<Call> reply = Deliver();
-    const bool is_newer = term_ > scene_.term;
+    const bool is_newer = term_ > setup_.term;
     const bool is_of_leader = IsRequest(message_) && message_.method != kRequestVote;
-    const bool must_follow = is_newer || (term_ == scene_.term && is_of_leader);
+    const bool must_follow = is_newer || (term_ == setup_.term && is_of_leader);
     if (!must_follow) return CheckNothingChanges(reply);
     if (!AwaitTerm()) return ReportIgnoredTerm();
     if (reply.has_value()) CheckTimerIsReset(*reply);
-    if (scene_.vote.has_value()) director_.Deliver(*scene_.vote);  // it must elect nobody now
+    if (setup_.vote.has_value()) director_.Deliver(*setup_.vote);  // it must elect nobody now
     // A granted vote would restart a timer that has stopped.
     const std::optional<Call> ballot = is_about_timer_ ? std::nullopt : AskForVote(term_);
     const Call candidacy = AwaitCandidacy();
@@ -191,7 +191,7 @@ class Trial {
   // Repeats the requests of the others for a vote in `term` until one is granted. Returns the last reply.
   std::optional<Call> AskForVote(int64_t term) {
     std::optional<Call> ballot;
-    for (const int candidate : {scene_.rival, scene_.partner}) {
+    for (const int candidate : {setup_.rival, setup_.partner}) {
       const std::optional<Call> request = arranger_.FindVoteRequest(candidate, term);
       if (!request.has_value()) continue;
       ballot = Ask(*request);
@@ -247,7 +247,7 @@ class Trial {
                                       raft_rules::kVoteResetsTimer.Shown())});
   }
 
-  // Such a leader leaves the reset of the timer to its heartbeats, which the scene has lost.
+  // Such a leader leaves the reset of the timer to its heartbeats, which the setup has lost.
   bool SendsHeartbeatsWithSnapshots() const {
     return std::ranges::any_of(director_.sent(), [this](const Call& call) {
       return IsBetween(call, message_.from, server_) && IsRequest(call, kAppendEntries) &&
@@ -296,9 +296,9 @@ class Trial {
     // The oracles report a wrong vote or success. Its effects are no second mistake.
     if (reply.has_value() && IsConsent(*reply)) return;
     const bool checks_timer = is_about_timer_ && IsRequest(message_);  // a reply cannot be repeated
-    const bool checks_win = scene_.vote.has_value() && !checks_timer;
+    const bool checks_win = setup_.vote.has_value() && !checks_timer;
     if (checks_win) CheckStillWins();
-    AskForVote(scene_.term);  // the oracles notice a second vote
+    AskForVote(setup_.term);  // the oracles notice a second vote
     if (checks_win) return;
     if (encounter_.role == Role::kLeader) return CheckStillLeads();
     State();  // fails if the term has fallen
@@ -316,13 +316,13 @@ class Trial {
   }
 
   bool WinsWithVote() {
-    director_.Deliver(*scene_.vote);
+    director_.Deliver(*setup_.vote);
     return AwaitState([](const raft::GetStateReply& state) { return state.is_leader; });
   }
 
   void CheckStillLeads() {
     SleepMillis(kStepDownMillis);
-    if (State().is_leader || cluster_.GetState(scene_.partner)->term > scene_.term) return;
+    if (State().is_leader || cluster_.GetState(setup_.partner)->term > setup_.term) return;
     if (!MayBlameMessage(Premise::kKeepsLeading)) return;
     Report(raft_rules::kLeaderStays,
            {.advice = "It stepped down, but only a newer term deposes a leader."});
@@ -330,11 +330,11 @@ class Trial {
 
   void CheckStillWins() {
     const size_t from = director_.sent().size();
-    if (absl::Nanoseconds(cluster_.world().now() - scene_.vote->sent_at) > kPromptReply) return;
-    if (WinsWithVote() || director_.StandsAfter(from, server_, scene_.term)) return;
+    if (absl::Nanoseconds(cluster_.world().now() - setup_.vote->sent_at) > kPromptReply) return;
+    if (WinsWithVote() || director_.StandsAfter(from, server_, setup_.term)) return;
     if (!MayBlameMessage(Premise::kWinsWithVote)) return;
     // Giving up within the term only delays the election, which no rule forbids.
-    if (term_ == scene_.term) {
+    if (term_ == setup_.term) {
       return cluster_.world().Warn(
           sim::kJudge,
           "a candidate gave up after a rival's request or rejection in its own term. Only a newer "
@@ -344,7 +344,7 @@ class Trial {
            {.advice = absl::StrFormat(
                 "It then received the deciding vote from n%d, but did not become leader. Only a "
                 "newer term, a leader of its term or a timeout ends a candidacy.",
-                scene_.partner)});
+                setup_.partner)});
   }
 
   raft::GetStateReply State() { return *cluster_.GetState(server_); }
@@ -353,7 +353,7 @@ class Trial {
     constexpr std::array kRoles = {"a follower", "a candidate", "the leader"};
     const bool is_reply = IsReply(message_);
     return absl::StrFormat("n%d was %s in term %d when n%d's %s%s arrived with term %d, at %.3f s",
-                           server_, kRoles.at(static_cast<size_t>(encounter_.role)), scene_.term,
+                           server_, kRoles.at(static_cast<size_t>(encounter_.role)), setup_.term,
                            is_reply ? message_.to : message_.from, is_reply ? "reply to " : "",
                            absl::StripPrefix(message_.method, "Raft."), term_, Seconds(at_));
   }
@@ -369,11 +369,11 @@ class Trial {
   Director& director_;
   Arranger& arranger_;
   const Encounter encounter_;
-  const Scene scene_;
+  const Setup setup_;
   const bool is_premise_checked_;
   std::optional<Premise> open_premise_;
-  const int server_ = scene_.server;
-  const Call& message_ = scene_.message;
+  const int server_ = setup_.server;
+  const Call& message_ = setup_.message;
   const int64_t term_ = TermOf(message_);
   const sim::Nanos at_ = cluster_.world().now();
   // Checks of the timer and checks of votes spoil each other, so the seeds take turns.
@@ -404,10 +404,10 @@ std::vector<Cell> CellsOf(std::string_view stage) {
 void CheckCell(Cluster& cluster, Director& director, Arranger& arranger, const Cell& cell) {
   constexpr int kControls = 3;  // a faulty server may meet the premise by chance
   const auto arrange = [&](bool is_premise_checked) -> std::optional<Trial> {
-    const std::optional<Scene> scene =
+    const std::optional<Setup> setup =
         arranger.HasTime() ? arranger.Arrange(cell.encounter) : std::nullopt;
-    if (!scene.has_value()) return std::nullopt;
-    return std::make_optional<Trial>(cluster, director, arranger, cell.encounter, *scene,
+    if (!setup.has_value()) return std::nullopt;
+    return std::make_optional<Trial>(cluster, director, arranger, cell.encounter, *setup,
                                      is_premise_checked);
   };
   std::optional<Trial> first = arrange(false);

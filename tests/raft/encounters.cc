@@ -43,7 +43,7 @@ int64_t TermOf(const Call& call) {
   return IsReply(call) ? ReadReplyTerm(call) : labgob::Decode<TermOnly>(call.args)->term;
 }
 
-std::optional<Scene> Arranger::Arrange(const Encounter& encounter) {
+std::optional<Setup> Arranger::Arrange(const Encounter& encounter) {
   std::optional<Call> message;
   if (encounter.age != Age::kSame && encounter.age != Age::kNewer) {
     message = encounter.message.is_reply ? DelayReply(encounter) : DelayRequest(encounter);
@@ -66,7 +66,7 @@ std::optional<Scene> Arranger::Arrange(const Encounter& encounter) {
   const raft::GetStateReply state = *cluster_.GetState(server_);
   if (state.is_leader != leads) return std::nullopt;
   if (!HasAge(TermOf(*message), state.term, encounter.age)) return std::nullopt;
-  return Scene{.server = server_,
+  return Setup{.server = server_,
                .partner = partner_,
                .rival = rival_,
                .term = state.term,

@@ -48,7 +48,7 @@ int64_t TermOf(const labrpc::Call& call);
 
 // The moment before an encounter. The server gets no other message, except that a leader which
 // must stay in office still hears one follower.
-struct Scene {
+struct Setup {
   int server = 0;
   int partner = 0;                   // a leader's follower, or a candidate's voter
   int rival = 0;                     // the third server
@@ -65,7 +65,7 @@ class Arranger {
 
   // Starts over with new servers. Returns nothing if they avoid the encounter, as correct designs may:
   // with PreVote, for example, a server that is behind never becomes a candidate.
-  std::optional<Scene> Arrange(const Encounter& encounter);
+  std::optional<Setup> Arrange(const Encounter& encounter);
   // Finds out whether a leader or its follower ignores a good candidate of a newer term. Returns false
   // if the servers do not get that far.
   bool ProbeStickiness();

@@ -43,39 +43,39 @@ class LateFibers {
   // Plays the cause with new servers, and stops these fibers. Without any, it returns the starts of all
   // fibers that could be stopped.
   std::vector<Deviation> Play(std::vector<Deviation> stops) {
-    const std::optional<Scene> scene =
+    const std::optional<Setup> setup =
         arranger_.HasTime() ? arranger_.Arrange(EncounterOf(cause_)) : std::nullopt;
-    if (!scene.has_value()) return {};
-    for (Deviation& stop : stops) stop.node = scene->server;
+    if (!setup.has_value()) return {};
+    for (Deviation& stop : stops) stop.node = setup->server;
     std::vector<std::string>& notes = cluster_.world().notes();
     const size_t other_notes = notes.size();
-    std::vector<Deviation> starts = RunCause(*scene, stops);
+    std::vector<Deviation> starts = RunCause(*setup, stops);
     const bool may_append = cause_ == Cause::kDecidingVote && cluster_.has_commands();
-    if (may_append && !stops.empty()) CheckLog(*scene);
+    if (may_append && !stops.empty()) CheckLog(*setup);
     notes.resize(other_notes);
     std::erase_if(starts, [&](const Deviation& one) {
       const bool is_of_test = one.point.starts_with("start@Judge.");
-      return one.node != scene->server || !one.point.starts_with("start@") || is_of_test;
+      return one.node != setup->server || !one.point.starts_with("start@") || is_of_test;
     });
     return starts;
   }
 
  private:
-  std::vector<Deviation> RunCause(const Scene& scene, const std::vector<Deviation>& stops) {
+  std::vector<Deviation> RunCause(const Setup& setup, const std::vector<Deviation>& stops) {
     bool has_stopped = false;
     const auto supply = [&](int /*server*/) {
-      if (!std::exchange(has_stopped, true)) TellNewerTerm(scene);
+      if (!std::exchange(has_stopped, true)) TellNewerTerm(setup);
     };
     const Deviator deviator(cluster_.world(), {&cluster_.network(), 0, cluster_.size()}, stops,
                             supply, /*sees_windows=*/true);
     const size_t from = director_.sent().size();
-    if (cause_ == Cause::kTimeout) AllowPreVotes(scene);
-    if (cause_ == Cause::kDecidingVote) cluster_.network().Release(scene.vote->id);
-    if (cause_ == Cause::kCommand || cause_ == Cause::kLaggard) director_.Give(scene.server);
+    if (cause_ == Cause::kTimeout) AllowPreVotes(setup);
+    if (cause_ == Cause::kDecidingVote) cluster_.network().Release(setup.vote->id);
+    if (cause_ == Cause::kCommand || cause_ == Cause::kLaggard) director_.Give(setup.server);
     // A candidate may repeat the requests of its last election.
-    const int64_t term = scene.term + (cause_ == Cause::kTimeout ? 1 : 0);
+    const int64_t term = setup.term + (cause_ == Cause::kTimeout ? 1 : 0);
     const auto is_effect = [&](const Call& call) {
-      return call.from == scene.server && IsRequest(call, MethodOf(cause_)) && TermOf(call) >= term;
+      return call.from == setup.server && IsRequest(call, MethodOf(cause_)) && TermOf(call) >= term;
     };
     const absl::Time end = sim::Now() + kLongestCause;
     while (!has_stopped && sim::Now() < end) {
@@ -85,40 +85,40 @@ class LateFibers {
     return deviator.possible();
   }
 
-  void TellNewerTerm(const Scene& scene) {
+  void TellNewerTerm(const Setup& setup) {
     // A request for votes with the newer term is wrong only if the server has voted for a rival in it.
     const std::optional<Call> request =
-        cause_ == Cause::kTimeout ? arranger_.FindVoteRequest(scene.rival, TermOf(scene.message))
+        cause_ == Cause::kTimeout ? arranger_.FindVoteRequest(setup.rival, TermOf(setup.message))
                                   : std::nullopt;
     if (request.has_value()) return cluster_.network().Repeat(*request);
-    cluster_.network().Release(scene.message.id);
+    cluster_.network().Release(setup.message.id);
   }
 
   // The rival's pre-vote would reveal the newer term too early.
-  void AllowPreVotes(const Scene& scene) {
-    director_.LimitPreVotes([server = scene.server, partner = scene.partner](const Call& call) {
+  void AllowPreVotes(const Setup& setup) {
+    director_.LimitPreVotes([server = setup.server, partner = setup.partner](const Call& call) {
       return IsBetween(call, server, partner);
     });
   }
 
   // A late fiber may have changed the log without a message. No leader's request has reached the
-  // server since the scene, and it has won no later term.
-  void CheckLog(const Scene& scene) {
-    AllowPreVotes(scene);
-    const std::optional<VoteRequest> end = director_.TryAwaitLogEnd(scene.server);
-    if (!end.has_value() || end->last_log_term <= scene.term) return;
+  // server since the setup, and it has won no later term.
+  void CheckLog(const Setup& setup) {
+    AllowPreVotes(setup);
+    const std::optional<VoteRequest> end = director_.TryAwaitLogEnd(setup.server);
+    if (!end.has_value() || end->last_log_term <= setup.term) return;
     sim::Failure failure =
         sim::FailureOf(raft_rules::kLogMatching,
                        absl::StrFormat("n%d got the deciding vote in term %d, and learned of term "
                                        "%d before one of its new fibers began to run",
-                                       scene.server, scene.term, TermOf(scene.message)),
+                                       setup.server, setup.term, TermOf(setup.message)),
                        {.advice = absl::StrFormat(
                             "Now it asks for votes with a log that ends at index %d of term %d, "
                             "though it has neither led that term nor heard from its leader.",
                             end->last_log_index, end->last_log_term),
                         .citation = "That leader may put another entry at this index, so only a "
                                     "leader may append (section 5.3)."});
-    failure.diagnosis = {.step = raft_guesses::kEntryOfNoLeader.Text(), .servers = {scene.server}};
+    failure.diagnosis = {.step = raft_guesses::kEntryOfNoLeader.Text(), .servers = {setup.server}};
     cluster_.Fail(std::move(failure));
   }
 

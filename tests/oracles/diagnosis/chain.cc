@@ -7,7 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "tests/oracles/diagnosis/scene.h"
+#include "tests/oracles/diagnosis/failure_state.h"
 #include "tests/oracles/rules.h"
 
 namespace tests::diagnosis {
@@ -22,37 +22,38 @@ bool IsAmong(const sim::Rule* rule, std::initializer_list<const sim::Rule*> some
 }
 
 // True if several leaders have come and gone since the last fault.
-bool IsRestless(const Scene& scene) {
+bool IsRestless(const FailureState& failure_state) {
   constexpr int kManyLeaders = 4;
-  return std::ranges::count_if(scene.digest.rounds(), [&](const Round& round) {
-           return round.rpc == Rpc::kVote && round.led > scene.calm_since &&
-                  scene.now - round.led < 3 * kLongOverdue;
+  return std::ranges::count_if(failure_state.digest.rounds(), [&](const Round& round) {
+           return round.rpc == Rpc::kVote && round.led > failure_state.calm_since &&
+                  failure_state.now - round.led < 3 * kLongOverdue;
          }) >= kManyLeaders;
 }
 
-Found FindBlockedLeader(const Scene& scene, NodeId leader) {
-  if (Found found = FindIdleLeader(scene, leader)) return found;
-  if (Found found = FindRepeatedSnapshot(scene, leader)) return found;
-  if (Found found = FindBlockedCommit(scene, leader)) return found;
-  for (const NodeId follower : scene.PeersOf(leader)) {
-    if (Found found = FindStuckFollower(scene, leader, follower)) return found;
+Found FindBlockedLeader(const FailureState& failure_state, NodeId leader) {
+  if (Found found = FindIdleLeader(failure_state, leader)) return found;
+  if (Found found = FindRepeatedSnapshot(failure_state, leader)) return found;
+  if (Found found = FindBlockedCommit(failure_state, leader)) return found;
+  for (const NodeId follower : failure_state.PeersOf(leader)) {
+    if (Found found = FindStuckFollower(failure_state, leader, follower)) return found;
   }
-  if (Found found = FindBlockedApply(scene, leader)) return found;
-  for (const NodeId follower : scene.PeersOf(leader)) {
-    if (Found found = FindBlockedApply(scene, follower)) return found;
+  if (Found found = FindBlockedApply(failure_state, leader)) return found;
+  for (const NodeId follower : failure_state.PeersOf(leader)) {
+    if (Found found = FindBlockedApply(failure_state, follower)) return found;
   }
   return std::nullopt;
 }
 
-Found FindBlockedStep(const Scene& scene, const RaftHealth& health) {
+Found FindBlockedStep(const FailureState& failure_state, const RaftHealth& health) {
   if (!health.has_majority) return std::nullopt;
-  if (Found found = FindSilentHandler(scene)) return found;
-  if (Found found = FindHastyElections(scene)) return found;
-  if (Found found = health.leader.has_value() ? FindBlockedLeader(scene, *health.leader)
-                                              : FindBlockedElection(scene)) {
+  if (Found found = FindSilentHandler(failure_state)) return found;
+  if (Found found = FindHastyElections(failure_state)) return found;
+  if (Found found = health.leader.has_value() ? FindBlockedLeader(failure_state, *health.leader)
+                                              : FindBlockedElection(failure_state)) {
     return found;
   }
-  return scene.is_reliable && IsRestless(scene) ? FindDeposedLeader(scene) : std::nullopt;
+  return failure_state.is_reliable && IsRestless(failure_state) ? FindDeposedLeader(failure_state)
+                                                                : std::nullopt;
 }
 
 std::string DescribeLeadership(const RaftHealth& health) {
@@ -62,10 +63,10 @@ std::string DescribeLeadership(const RaftHealth& health) {
   return StrFormat("No server acts as leader, and the newest term seen is %d", health.term);
 }
 
-std::string SummaryOf(const Scene& scene, const RaftHealth& health) {
+std::string SummaryOf(const FailureState& failure_state, const RaftHealth& health) {
   std::vector<std::string> applied;
-  for (const NodeId node : scene.Running()) {
-    const Life& life = scene.digest[node];
+  for (const NodeId node : failure_state.Running()) {
+    const Life& life = failure_state.digest[node];
     applied.push_back(life.is_applied_known() ? StrFormat("%d on n%d", life.applied.value(), node)
                                               : StrFormat("unknown on n%d", node));
   }
@@ -77,20 +78,20 @@ std::string SummaryOf(const Scene& scene, const RaftHealth& health) {
                    absl::StrJoin(applied, ", "));
 }
 
-Found FindLeaderWithoutHeartbeats(const Scene& scene) {
-  for (const Round& round : Backwards(scene.digest.rounds())) {
-    if (round.claimed == kNotYet || round.began <= scene.calm_since) continue;
-    return FindUncountedVotes(scene, round);
+Found FindLeaderWithoutHeartbeats(const FailureState& failure_state) {
+  for (const Round& round : Backwards(failure_state.digest.rounds())) {
+    if (round.claimed == kNotYet || round.began <= failure_state.calm_since) continue;
+    return FindUncountedVotes(failure_state, round);
   }
   return std::nullopt;
 }
 
 // The leader has called some of its connected peers, but not all.
-Found FindForgottenPeer(const Scene& scene) {
-  const std::optional<NodeId> leader = scene.Leader();
+Found FindForgottenPeer(const FailureState& failure_state) {
+  const std::optional<NodeId> leader = failure_state.Leader();
   if (!leader.has_value()) return std::nullopt;
-  const Office& office = scene.digest[*leader].office;
-  for (const NodeId peer : scene.PeersOf(*leader)) {
+  const Office& office = failure_state.digest[*leader].office;
+  for (const NodeId peer : failure_state.PeersOf(*leader)) {
     if (office.lanes.empty() || office.lanes.contains(peer)) continue;
     return Diagnosis{.seen = {StrFormat(
                          "As leader of term %d, n%d sent RPCs to other servers, but never to n%d.",
@@ -102,17 +103,17 @@ Found FindForgottenPeer(const Scene& scene) {
 }
 
 // A follower takes all requests and makes progress, but is still far behind.
-Found FindSlowFollower(const Scene& scene) {
-  const std::optional<NodeId> leader = scene.Leader();
+Found FindSlowFollower(const FailureState& failure_state) {
+  const std::optional<NodeId> leader = failure_state.Leader();
   if (!leader.has_value()) return std::nullopt;
-  const Office& office = scene.digest[*leader].office;
+  const Office& office = failure_state.digest[*leader].office;
   const auto is_short = [](const SeenCall& call) {
     return call.rpc == Rpc::kAppend && call.through < call.log_end &&
            (call.reply.yes || call.replied == kNotYet);
   };
   for (const auto& [follower, lane] : office.lanes) {
     if (lane.calls.size() < 2 || !std::ranges::all_of(lane.calls, is_short) ||
-        scene.now - lane.stored.at() > kOverdue || !lane.has_all_successes())
+        failure_state.now - lane.stored.at() > kOverdue || !lane.has_all_successes())
       continue;
     const SeenCall& last = lane.calls.back();
     return Diagnosis{.seen = {StrFormat("n%d accepts each request from n%d, but they have advanced "
@@ -126,17 +127,17 @@ Found FindSlowFollower(const Scene& scene) {
 }
 
 // The searches that only one kind of test needs.
-Found FindForRule(const Scene& scene, const sim::Rule* rule) {
-  if (IsAmong(rule, {&rules::kAgreement, &rules::kCatchUp})) return FindSlowFollower(scene);
+Found FindForRule(const FailureState& failure_state, const sim::Rule* rule) {
+  if (IsAmong(rule, {&rules::kAgreement, &rules::kCatchUp})) return FindSlowFollower(failure_state);
   if (IsAmong(rule, {&rules::kTransfer, &rules::kTransferToLaggard}))
-    return FindBlockedTransfer(scene);
+    return FindBlockedTransfer(failure_state);
   if (IsAmong(rule, {&rules::kChangeEnds, &rules::kJointPhaseEnds, &rules::kRemovedLeader}))
-    return FindBlockedChange(scene);
+    return FindBlockedChange(failure_state);
   if (!IsAmong(rule, {&rules::kLeaderStays, &rules::kSteadyLeader, &rules::kSameTerm}))
     return std::nullopt;
-  if (Found found = FindLeaderWithoutHeartbeats(scene)) return found;
-  if (Found found = FindDeposedLeader(scene)) return found;
-  return FindForgottenPeer(scene);
+  if (Found found = FindLeaderWithoutHeartbeats(failure_state)) return found;
+  if (Found found = FindDeposedLeader(failure_state)) return found;
+  return FindForgottenPeer(failure_state);
 }
 
 // The tests of these rules break the chain on purpose, and look at one step.
@@ -151,34 +152,35 @@ bool IsStuck(const sim::Failure& failure) {
   return failure.verdict == sim::Verdict::kDeadlock || failure.verdict == sim::Verdict::kHang;
 }
 
-Found FindCause(const Scene& scene, const sim::Failure& failure, std::optional<NodeId> in_step) {
+Found FindCause(const FailureState& failure_state, const sim::Failure& failure,
+                std::optional<NodeId> in_step) {
   const sim::Rule* const rule = failure.rule;
-  const bool is_elsewhere =
-      in_step.has_value() && (*in_step < scene.servers.first || *in_step >= scene.servers.end());
-  if (IsAmong(rule, {&sim::run_rules::kRealTime})) return FindFlood(scene);
+  const bool is_elsewhere = in_step.has_value() && (*in_step < failure_state.servers.first ||
+                                                    *in_step >= failure_state.servers.end());
+  if (IsAmong(rule, {&sim::run_rules::kRealTime})) return FindFlood(failure_state);
   const bool has_stopped = !failure.backtrace.empty() && failure.verdict != sim::Verdict::kBudget;
-  if (has_stopped && in_step.has_value() && !is_elsewhere && !scene.has_service) {
-    return IsStuck(failure) ? std::nullopt : StepBeforeStop(scene, *in_step);
+  if (has_stopped && in_step.has_value() && !is_elsewhere && !failure_state.has_service) {
+    return IsStuck(failure) ? std::nullopt : StepBeforeStop(failure_state, *in_step);
   }
   const Found of_rule =
-      rule == nullptr || is_elsewhere ? std::nullopt : StepOfRule(scene, *rule, in_step);
+      rule == nullptr || is_elsewhere ? std::nullopt : StepOfRule(failure_state, *rule, in_step);
   const bool is_late = failure.verdict == sim::Verdict::kLiveness && !IsAboutOneStep(rule);
   if (!is_late && !IsAmong(rule, {&rules::kRpcBudget})) return of_rule;
-  const RaftHealth health = HealthOf(scene);
-  Found found = health.blocked.has_value() ? health.blocked : FindForRule(scene, rule);
+  const RaftHealth health = HealthOf(failure_state);
+  Found found = health.blocked.has_value() ? health.blocked : FindForRule(failure_state, rule);
   if (!found.has_value()) found = of_rule;
-  if (found.has_value() || scene.has_service || health.leader.has_value()) return found;
-  return MarkLastElection(scene);
+  if (found.has_value() || failure_state.has_service || health.leader.has_value()) return found;
+  return MarkLastElection(failure_state);
 }
 
 }  // namespace
 
-Found FindSilentHandler(const Scene& scene) {
-  for (const NodeId node : scene.Running()) {
+Found FindSilentHandler(const FailureState& failure_state) {
+  for (const NodeId node : failure_state.Running()) {
     for (size_t rpc = 0; rpc < kRpcs; ++rpc) {
-      const Streak& waiting = scene.digest[node].unanswered[rpc];
-      if (waiting.times == 0 || waiting.first <= scene.calm_since ||
-          scene.now - waiting.first < kLongOverdue)
+      const Streak& waiting = failure_state.digest[node].unanswered[rpc];
+      if (waiting.times == 0 || waiting.first <= failure_state.calm_since ||
+          failure_state.now - waiting.first < kLongOverdue)
         continue;
       const char* const name = NameOf(static_cast<Rpc>(rpc));
       return Diagnosis{
@@ -191,50 +193,51 @@ Found FindSilentHandler(const Scene& scene) {
   return std::nullopt;
 }
 
-RaftHealth HealthOf(const Scene& scene) {
-  RaftHealth health{.leader = scene.Leader(), .committed = scene.LastApplied()};
-  for (NodeId node = scene.servers.first; node < scene.servers.end(); ++node) {
-    const Life& life = scene.digest[node];
-    health.has_majority = health.has_majority || scene.ReachesMajority(node);
+RaftHealth HealthOf(const FailureState& failure_state) {
+  RaftHealth health{.leader = failure_state.Leader(), .committed = failure_state.LastApplied()};
+  for (NodeId node = failure_state.servers.first; node < failure_state.servers.end(); ++node) {
+    const Life& life = failure_state.digest[node];
+    health.has_majority = health.has_majority || failure_state.ReachesMajority(node);
     health.term = std::max(health.term, life.term);
     health.committed = std::max(health.committed, life.office.commit.value());
     health.applied.push_back(life.applied.value());
   }
   // Below a service, a single server shows only its applied entries. They prove that it has led.
-  if (scene.has_service && scene.servers.count == 1 && health.has_majority &&
+  if (failure_state.has_service && failure_state.servers.count == 1 && health.has_majority &&
       health.committed > 0) {
-    health.leader = scene.servers.first;
+    health.leader = failure_state.servers.first;
     health.has_committed_in_term = true;
     health.summary = absl::StrFormat("n%d is the only server, and has applied index %d.",
                                      *health.leader, health.committed);
     return health;
   }
   if (health.leader.has_value()) {
-    const Life& life = scene.digest[*health.leader];
+    const Life& life = failure_state.digest[*health.leader];
     health.term = life.term;
     health.has_committed_in_term = life.office.term == life.term && life.office.first_own > 0 &&
                                    health.committed >= life.office.first_own;
     health.needs_own_entry = life.office.term == life.term && life.office.first_own == 0 &&
                              life.office.log_end.value() > health.committed;
   }
-  health.summary = SummaryOf(scene, health);
-  health.blocked = FindBlockedStep(scene, health);
+  health.summary = SummaryOf(failure_state, health);
+  health.blocked = FindBlockedStep(failure_state, health);
   // The Raft below a service may be one that Raftlab has supplied.
-  if (scene.has_service && health.blocked.has_value() &&
+  if (failure_state.has_service && health.blocked.has_value() &&
       health.blocked->step != guesses::kServiceStopsReceiving.Text())
     health.blocked->step.clear();
   return health;
 }
 
-Found DiagnosisOf(const Scene& scene, const sim::Failure& failure, std::optional<NodeId> in_step) {
-  const Found cause = FindCause(scene, failure, in_step);
+Found DiagnosisOf(const FailureState& failure_state, const sim::Failure& failure,
+                  std::optional<NodeId> in_step) {
+  const Found cause = FindCause(failure_state, failure, in_step);
   const bool has_crashed = in_step.has_value() && !failure.backtrace.empty() && !IsStuck(failure);
   if (!has_crashed && (!cause.has_value() || failure.rule == nullptr)) return cause;
   Diagnosis found = cause.has_value() ? *cause : Diagnosis{.servers = {*in_step}};
   // Endless refusals also end a run by its budgets.
   const bool is_flood = IsAmong(failure.rule, {&rules::kRpcBudget, &sim::run_rules::kRealTime});
   const sim::Rule* const rule = is_flood ? &rules::kNextIndex : failure.rule;
-  AddRestart(scene, has_crashed ? nullptr : rule, &found);
+  AddRestart(failure_state, has_crashed ? nullptr : rule, &found);
   return found.empty() ? cause : found;
 }
 

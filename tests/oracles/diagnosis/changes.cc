@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/plural.h"
-#include "tests/oracles/diagnosis/scene.h"
+#include "tests/oracles/diagnosis/failure_state.h"
 
 namespace tests::diagnosis {
 namespace {
@@ -14,21 +14,21 @@ namespace {
 using absl::StrFormat;
 
 // The successor has received TimeoutNow.
-Found ExplainSuccessor(const Scene& scene, const SeenCall& order) {
+Found ExplainSuccessor(const FailureState& failure_state, const SeenCall& order) {
   const NodeId successor = order.to;
-  const auto& rounds = scene.digest.rounds();
+  const auto& rounds = failure_state.digest.rounds();
   const auto round = std::ranges::find_if(rounds, [&](const Round& one) {
     return one.candidate == successor && one.term > order.term && one.rpc == Rpc::kVoteNow;
   });
   if (round == rounds.end()) {
-    if (scene.digest.rounds_since() > order.arrived) return std::nullopt;
+    if (failure_state.digest.rounds_since() > order.arrived) return std::nullopt;
     return Diagnosis{
         .seen = {StrFormat("n%d got a TimeoutNow, but sent no RequestVoteNow.", successor)},
         .step = guesses::kIdleSuccessor.Text(),
         .servers = {successor, order.from},
         .marks = {HandlingOf(order)}};
   }
-  if (Found found = FindUncountedVotes(scene, *round)) return found;
+  if (Found found = FindUncountedVotes(failure_state, *round)) return found;
   if (round->led != kNotYet) return std::nullopt;
   for (const auto& [voter, call] : round->asked) {
     if (call.replied == kNotYet || call.reply.yes || call.reply.term > call.term) continue;
@@ -41,19 +41,20 @@ Found ExplainSuccessor(const Scene& scene, const SeenCall& order) {
   return std::nullopt;
 }
 
-Found ExplainTransfer(const Scene& scene, NodeId leader, const Transfer& transfer) {
+Found ExplainTransfer(const FailureState& failure_state, NodeId leader, const Transfer& transfer) {
   const NodeId successor = transfer.successor;
-  const Office& office = scene.digest[leader].office;
+  const Office& office = failure_state.digest[leader].office;
   const auto lane = office.lanes.find(successor);
   if (office.term != transfer.term || lane == office.lanes.end()) return std::nullopt;
   if (!transfer.has_begun) {
     return Diagnosis{.step = guesses::kStuckTransfer.Text(), .servers = {leader}};
   }
   const std::optional<SeenCall>& order = lane->second.last_timeout_now;
-  if (order.has_value() && order->arrived != kNotYet) return ExplainSuccessor(scene, *order);
+  if (order.has_value() && order->arrived != kNotYet)
+    return ExplainSuccessor(failure_state, *order);
   if (order.has_value()) return std::nullopt;
   const int64_t stored = lane->second.stored.value();
-  if (stored < office.log_end.value()) return FindStuckFollower(scene, leader, successor);
+  if (stored < office.log_end.value()) return FindStuckFollower(failure_state, leader, successor);
   return Diagnosis{
       .seen = {StrFormat(
           "The successor n%d has acknowledged the whole log, but n%d sent it no TimeoutNow.",
@@ -63,9 +64,10 @@ Found ExplainTransfer(const Scene& scene, NodeId leader, const Transfer& transfe
 }
 
 // The latest members are not committed, or are those of a joint phase.
-Found FindOpenChange(const Scene& scene, NodeId leader, const raft::Members& latest) {
-  const bool is_committed = latest == scene.members;
-  if (!is_committed && scene.digest[leader].office.first_own != 0) return std::nullopt;
+Found FindOpenChange(const FailureState& failure_state, NodeId leader,
+                     const raft::Members& latest) {
+  const bool is_committed = latest == failure_state.members;
+  if (!is_committed && failure_state.digest[leader].office.first_own != 0) return std::nullopt;
   return Diagnosis{
       .seen = {StrFormat(
           "The entry with the members %s is %s, and the leader n%d has sent no entry %s.",
@@ -77,36 +79,37 @@ Found FindOpenChange(const Scene& scene, NodeId leader, const raft::Members& lat
 
 }  // namespace
 
-Found FindBlockedTransfer(const Scene& scene) {
+Found FindBlockedTransfer(const FailureState& failure_state) {
   std::optional<NodeId> leader;
   Nanos newest = kNotYet;
-  for (const NodeId node : scene.Running()) {
-    const std::optional<Transfer>& transfer = scene.digest[node].transfer;
+  for (const NodeId node : failure_state.Running()) {
+    const std::optional<Transfer>& transfer = failure_state.digest[node].transfer;
     if (!transfer.has_value() || transfer->at <= newest) continue;
     leader = node;
     newest = transfer->at;
   }
   if (!leader.has_value()) return std::nullopt;
-  return ExplainTransfer(scene, *leader, scene.digest[*leader].transfer.value_or(Transfer()));
+  return ExplainTransfer(failure_state, *leader,
+                         failure_state.digest[*leader].transfer.value_or(Transfer()));
 }
 
-Found FindBlockedChange(const Scene& scene) {
-  const std::optional<NodeId> leader = scene.Leader();
-  const std::optional<raft::Members> latest = scene.LatestMembers();
+Found FindBlockedChange(const FailureState& failure_state) {
+  const std::optional<NodeId> leader = failure_state.Leader();
+  const std::optional<raft::Members> latest = failure_state.LatestMembers();
   if (!leader.has_value() || !latest.has_value()) return std::nullopt;
-  const Life& life = scene.digest[*leader];
-  const auto& sent = scene.digest.members();
+  const Life& life = failure_state.digest[*leader];
+  const auto& sent = failure_state.digest.members();
   if (!sent.empty() && sent.rbegin()->first <= life.applied.value() &&
-      sent.rbegin()->second != scene.members && sent.rbegin()->first >= life.office.first_own &&
-      life.office.first_own > 0) {
+      sent.rbegin()->second != failure_state.members &&
+      sent.rbegin()->first >= life.office.first_own && life.office.first_own > 0) {
     return Diagnosis{
         .seen = {StrFormat("The entry at index %d has the members %s, and is applied. But the "
                            "service did not receive these members.",
                            sent.rbegin()->first, raft::ToString(sent.rbegin()->second))}};
   }
-  if (!latest->old_voters.empty() || latest != scene.members)
-    return FindOpenChange(scene, *leader, *latest);
-  if (!scene.IsVoter(*leader)) {
+  if (!latest->old_voters.empty() || latest != failure_state.members)
+    return FindOpenChange(failure_state, *leader, *latest);
+  if (!failure_state.IsVoter(*leader)) {
     return Diagnosis{
         .seen = {StrFormat(
             "The committed members are %s. n%d is not a voter, but still leads term %d.",

@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
-#include "tests/oracles/diagnosis/scene.h"
+#include "tests/oracles/diagnosis/failure_state.h"
 
 namespace tests::diagnosis {
 namespace {
@@ -25,8 +25,8 @@ const SeenCall* UnusedRejectionOf(const Life& life) {
 
 }  // namespace
 
-Found StepBeforeStop(const Scene& scene, NodeId node) {
-  const Life& life = scene.digest[node];
+Found StepBeforeStop(const FailureState& failure_state, NodeId node) {
+  const Life& life = failure_state.digest[node];
   Diagnosis found{.servers = {node}};
   if (const int64_t snapshot = std::max(life.compacted, life.installed.value()); snapshot > 0)
     found.seen = {StrFormat("n%d has a snapshot through index %d.", node, snapshot)};

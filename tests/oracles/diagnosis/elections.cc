@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/plural.h"
-#include "tests/oracles/diagnosis/scene.h"
+#include "tests/oracles/diagnosis/failure_state.h"
 
 namespace tests::diagnosis {
 namespace {
@@ -15,31 +15,33 @@ using absl::StrFormat;
 using Rounds = std::vector<const Round*>;  // newest first
 
 // The rounds since the last fault and the last leader, of candidates that can win.
-Rounds RecentRounds(const Scene& scene) {
-  Nanos since = scene.calm_since;
-  for (const NodeId node : scene.Running()) {
-    if (scene.ReachesMajority(node)) since = std::max(since, scene.digest[node].office.last_call);
+Rounds RecentRounds(const FailureState& failure_state) {
+  Nanos since = failure_state.calm_since;
+  for (const NodeId node : failure_state.Running()) {
+    if (failure_state.ReachesMajority(node))
+      since = std::max(since, failure_state.digest[node].office.last_call);
   }
   Rounds rounds;
-  for (const Round& round : Backwards(scene.digest.rounds())) {
-    if (round.began >= since && scene.ReachesMajority(round.candidate)) rounds.push_back(&round);
+  for (const Round& round : Backwards(failure_state.digest.rounds())) {
+    if (round.began >= since && failure_state.ReachesMajority(round.candidate))
+      rounds.push_back(&round);
   }
   return rounds;
 }
 
-Found FindUnaskedVoter(const Scene& scene, const Rounds& rounds) {
-  for (const NodeId candidate : scene.Running()) {
+Found FindUnaskedVoter(const FailureState& failure_state, const Rounds& rounds) {
+  for (const NodeId candidate : failure_state.Running()) {
     std::set<NodeId> asked = {candidate};
     int times = 0;
     int64_t last_output = sim::TracedOutputs::kNone;
     for (const Round* round : rounds) {
-      if (round->candidate != candidate || scene.now - round->began < kPrompt) continue;
+      if (round->candidate != candidate || failure_state.now - round->began < kPrompt) continue;
       if (++times == 1) last_output = round->traced;
       for (const auto& [voter, call] : round->asked) asked.insert(voter);
     }
-    std::vector<NodeId> missed = scene.PeersOf(candidate);
-    std::erase_if(missed,
-                  [&](NodeId peer) { return asked.contains(peer) || !scene.IsVoter(peer); });
+    std::vector<NodeId> missed = failure_state.PeersOf(candidate);
+    std::erase_if(
+        missed, [&](NodeId peer) { return asked.contains(peer) || !failure_state.IsVoter(peer); });
     if (times < 2 || missed.empty()) continue;
     return Diagnosis{
         .seen = {StrFormat("Since %s, n%d started an election %s, but never asked %s for a vote.",
@@ -73,7 +75,7 @@ Found FindSplitVotes(const Rounds& rounds) {
 }
 
 // A candidate whose term stays behind those of its voters.
-Found FindDeafCandidate(const Scene& scene, const Rounds& rounds) {
+Found FindDeafCandidate(const FailureState& failure_state, const Rounds& rounds) {
   for (auto later = rounds.begin(); later != rounds.end(); ++later) {
     const Round& next = **later;
     const auto earlier = std::find_if(later + 1, rounds.end(), [&](const Round* round) {
@@ -83,7 +85,7 @@ Found FindDeafCandidate(const Scene& scene, const Rounds& rounds) {
     for (const auto& [voter, call] : (*earlier)->asked) {
       const bool knew = call.returned != kNotYet && call.returned + kPrompt < next.began;
       if (!knew || call.returned - call.sent > kPrompt || call.reply.term < next.term) continue;
-      if (next.rpc == Rpc::kPreVote && next.term <= scene.digest[next.candidate].term) {
+      if (next.rpc == Rpc::kPreVote && next.term <= failure_state.digest[next.candidate].term) {
         return Diagnosis{
             .seen = {StrFormat("At %s, n%d sent PreVote for term %d, which it had already reached.",
                                At(next.began), next.candidate, next.term)},
@@ -102,20 +104,20 @@ Found FindDeafCandidate(const Scene& scene, const Rounds& rounds) {
   return std::nullopt;
 }
 
-Found FindUncountedRounds(const Scene& scene, const Rounds& rounds) {
+Found FindUncountedRounds(const FailureState& failure_state, const Rounds& rounds) {
   Found newest;
   int times = 0;
   for (const Round* round : rounds) {
-    Found found = FindUncountedVotes(scene, *round);
+    Found found = FindUncountedVotes(failure_state, *round);
     if (found.has_value() && ++times == 1) newest = std::move(found);
   }
   return times > 1 || rounds.size() <= 2 ? newest : std::nullopt;
 }
 
-bool SkipsEachOtherTerm(const Scene& scene) {
+bool SkipsEachOtherTerm(const FailureState& failure_state) {
   constexpr size_t kManyTerms = 3;
   std::set<int64_t> terms;
-  for (const Round& round : scene.digest.rounds()) {
+  for (const Round& round : failure_state.digest.rounds()) {
     if (round.rpc != Rpc::kPreVote) terms.insert(round.term);
   }
   return terms.size() >= kManyTerms &&
@@ -124,7 +126,7 @@ bool SkipsEachOtherTerm(const Scene& scene) {
 
 }  // namespace
 
-Found FindUncountedVotes(const Scene& scene, const Round& round) {
+Found FindUncountedVotes(const FailureState& failure_state, const Round& round) {
   std::set<NodeId> votes = {round.candidate};
   Nanos won = kNotYet;
   for (const auto& [voter, call] : round.asked) {
@@ -134,10 +136,11 @@ Found FindUncountedVotes(const Scene& scene, const Round& round) {
     votes.insert(voter);
     won = std::max(won, call.returned);
   }
-  if (won == kNotYet || !scene.IsMajority(votes) || scene.now - won < kPrompt) return std::nullopt;
+  if (won == kNotYet || !failure_state.IsMajority(votes) || failure_state.now - won < kPrompt)
+    return std::nullopt;
   if (round.led != kNotYet) return std::nullopt;
   const bool is_pre_vote = round.rpc == Rpc::kPreVote;
-  for (const Round& other : scene.digest.rounds()) {
+  for (const Round& other : failure_state.digest.rounds()) {
     if (other.rpc == Rpc::kPreVote || other.began > won + kPrompt) continue;
     if (other.term > round.term || (is_pre_vote && other.term == round.term)) return std::nullopt;
   }
@@ -149,10 +152,10 @@ Found FindUncountedVotes(const Scene& scene, const Round& round) {
   } else if (round.claimed > won) {
     omission = "sent no AppendEntries, although its GetState() claimed leadership";
     guess = &guesses::kNoHeartbeats;
-  } else if (SkipsEachOtherTerm(scene)) {
+  } else if (SkipsEachOtherTerm(failure_state)) {
     omission = "sent no AppendEntries. The elections skip every other term";
     guess = &guesses::kSkippedTerms;
-  } else if (scene.steady && round.rpc == Rpc::kVote && round.own_term > 0) {
+  } else if (failure_state.steady && round.rpc == Rpc::kVote && round.own_term > 0) {
     guess = &guesses::kNeedlessStepDown;
   }
   return Diagnosis{.seen = {StrFormat("n%d got a majority for its %s of term %d, but %s.", node,
@@ -163,8 +166,8 @@ Found FindUncountedVotes(const Scene& scene, const Round& round) {
                    .marks = {LastReplyTo(node, round.rpc, won)}};
 }
 
-Found MarkLastElection(const Scene& scene) {
-  const Rounds rounds = RecentRounds(scene);
+Found MarkLastElection(const FailureState& failure_state) {
+  const Rounds rounds = RecentRounds(failure_state);
   if (rounds.empty()) return std::nullopt;
   Diagnosis found{.traced_outputs = {rounds.front()->traced}};
   for (const auto& [voter, call] : rounds.front()->asked) {
@@ -173,15 +176,15 @@ Found MarkLastElection(const Scene& scene) {
   return found;
 }
 
-Found FindBlockedElection(const Scene& scene) {
-  if (scene.CalmFor(0) < kOverdue) return std::nullopt;
-  const Rounds rounds = RecentRounds(scene);
-  if (Found found = FindUncountedRounds(scene, rounds)) return found;
-  if (Found found = FindWrongRefusal(scene, rounds)) return found;
-  if (Found found = FindUnaskedVoter(scene, rounds)) return found;
-  if (Found found = FindDeafCandidate(scene, rounds)) return found;
+Found FindBlockedElection(const FailureState& failure_state) {
+  if (failure_state.CalmFor(0) < kOverdue) return std::nullopt;
+  const Rounds rounds = RecentRounds(failure_state);
+  if (Found found = FindUncountedRounds(failure_state, rounds)) return found;
+  if (Found found = FindWrongRefusal(failure_state, rounds)) return found;
+  if (Found found = FindUnaskedVoter(failure_state, rounds)) return found;
+  if (Found found = FindDeafCandidate(failure_state, rounds)) return found;
   if (Found found = FindSplitVotes(rounds)) return found;
-  return FindMissingCandidate(scene);
+  return FindMissingCandidate(failure_state);
 }
 
 }  // namespace tests::diagnosis

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
-#include "tests/oracles/diagnosis/scene.h"
+#include "tests/oracles/diagnosis/failure_state.h"
 
 namespace tests::diagnosis {
 namespace {
@@ -13,20 +13,21 @@ namespace {
 using absl::StrFormat;
 
 // The log has far more entries than the test has asked for.
-Found FindOwnEntries(const Scene& scene) {
+Found FindOwnEntries(const FailureState& failure_state) {
   constexpr int64_t kManyEntries = 500;
-  const int64_t applied = scene.LastApplied();
-  if (scene.has_service || applied - scene.digest.commands() < kManyEntries) return std::nullopt;
+  const int64_t applied = failure_state.LastApplied();
+  if (failure_state.has_service || applied - failure_state.digest.commands() < kManyEntries)
+    return std::nullopt;
   return Diagnosis{
       .seen = {StrFormat("The log has %d entries, but leaders accepted only %d from the test.",
-                         applied, scene.digest.commands())}};
+                         applied, failure_state.digest.commands())}};
 }
 
 // A leader that goes on sending entries after the follower's yes.
-Found FindResentEntries(const Scene& scene) {
-  const std::optional<NodeId> leader = scene.Leader();
+Found FindResentEntries(const FailureState& failure_state) {
+  const std::optional<NodeId> leader = failure_state.Leader();
   if (!leader.has_value()) return std::nullopt;
-  for (const auto& [follower, lane] : scene.digest[*leader].office.lanes) {
+  for (const auto& [follower, lane] : failure_state.digest[*leader].office.lanes) {
     const Rise& stored = lane.stored;
     const auto is_resent = [&stored](const SeenCall& call) {
       return call.rpc == Rpc::kAppend && call.sent > stored.at() &&
@@ -46,8 +47,8 @@ Found FindResentEntries(const Scene& scene) {
 
 }  // namespace
 
-Diagnosis MostFrequentRpc(const Scene& scene) {
-  const auto& calls = scene.digest.calls();
+Diagnosis MostFrequentRpc(const FailureState& failure_state) {
+  const auto& calls = failure_state.digest.calls();
   const auto* const most = std::ranges::max_element(calls);
   const auto rpc = static_cast<Rpc>(most - calls.begin());
   if (*most == 0) return {};
@@ -56,10 +57,10 @@ Diagnosis MostFrequentRpc(const Scene& scene) {
 }
 
 // A leader that sends all its last requests to a follower in equal pairs.
-Found FindDoubledRequests(const Scene& scene) {
+Found FindDoubledRequests(const FailureState& failure_state) {
   constexpr size_t kFewestCalls = 6;
-  for (const NodeId node : scene.Running()) {
-    for (const auto& [follower, lane] : scene.digest[node].office.lanes) {
+  for (const NodeId node : failure_state.Running()) {
+    for (const auto& [follower, lane] : failure_state.digest[node].office.lanes) {
       size_t pairs = 0;
       for (size_t i = 1; i < lane.calls.size(); ++i) {
         const SeenCall& first = lane.calls[i - 1];
@@ -83,13 +84,13 @@ Found FindDoubledRequests(const Scene& scene) {
   return std::nullopt;
 }
 
-Found FindFlood(const Scene& scene) {
-  if (Found found = FindOwnEntries(scene)) return found;
-  if (Found found = FindHastyElections(scene)) return found;
-  if (const std::optional<NodeId> leader = scene.Leader()) {
-    if (Found found = FindRepeatedSnapshot(scene, *leader)) return found;
+Found FindFlood(const FailureState& failure_state) {
+  if (Found found = FindOwnEntries(failure_state)) return found;
+  if (Found found = FindHastyElections(failure_state)) return found;
+  if (const std::optional<NodeId> leader = failure_state.Leader()) {
+    if (Found found = FindRepeatedSnapshot(failure_state, *leader)) return found;
   }
-  return FindResentEntries(scene);
+  return FindResentEntries(failure_state);
 }
 
 }  // namespace tests::diagnosis

@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
-#include "tests/oracles/diagnosis/scene.h"
+#include "tests/oracles/diagnosis/failure_state.h"
 
 namespace tests::diagnosis {
 
@@ -48,13 +48,13 @@ std::optional<int64_t> ConflictIndexOf(const SeenCall& call) {
 // The fact and the guess, for each way in which a lane can be stuck.
 class StuckLane {
  public:
-  StuckLane(const Scene& scene, NodeId leader, NodeId follower, const Lane& lane)
-      : life_(scene.digest[leader]),
-        follower_life_(scene.digest[follower]),
+  StuckLane(const FailureState& failure_state, NodeId leader, NodeId follower, const Lane& lane)
+      : life_(failure_state.digest[leader]),
+        follower_life_(failure_state.digest[follower]),
         lane_(lane),
         leader_(leader),
         follower_(follower),
-        tries_(LastTries(lane, scene.digest[follower].booted)) {}
+        tries_(LastTries(lane, failure_state.digest[follower].booted)) {}
 
   Found Explain() const {
     if (tries_.size() < kTries) return std::nullopt;
@@ -196,10 +196,11 @@ class StuckLane {
 
 }  // namespace
 
-Found FindStuckFollower(const Scene& scene, NodeId leader, NodeId follower) {
-  const Office& office = scene.digest[leader].office;
+Found FindStuckFollower(const FailureState& failure_state, NodeId leader, NodeId follower) {
+  const Office& office = failure_state.digest[leader].office;
   const auto found = office.lanes.find(follower);
-  if (found == office.lanes.end() || office.term != scene.digest[leader].term) return std::nullopt;
+  if (found == office.lanes.end() || office.term != failure_state.digest[leader].term)
+    return std::nullopt;
   const Lane& lane = found->second;
   if (!lane.has_all_successes()) return std::nullopt;
   const Tries tries = LastTries(lane, 0);
@@ -208,9 +209,9 @@ Found FindStuckFollower(const Scene& scene, NodeId leader, NodeId follower) {
       tries.size() == kTries && std::ranges::all_of(tries, [&](const SeenCall* call) {
         return !call->reply.yes && call->position == tries.front()->position;
       });
-  if (!spins && scene.CalmFor(std::max(lane.stored.at(), office.since)) < kOverdue)
+  if (!spins && failure_state.CalmFor(std::max(lane.stored.at(), office.since)) < kOverdue)
     return std::nullopt;
-  return StuckLane(scene, leader, follower, lane).Explain();
+  return StuckLane(failure_state, leader, follower, lane).Explain();
 }
 
 }  // namespace tests::diagnosis

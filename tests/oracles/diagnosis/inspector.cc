@@ -14,7 +14,7 @@
 #include "report/text/layout.h"
 #include "report/text/warning_key.h"
 #include "report/viewer/recording.h"
-#include "tests/oracles/diagnosis/scene.h"
+#include "tests/oracles/diagnosis/failure_state.h"
 #include "tests/oracles/rules.h"
 
 namespace tests::diagnosis::writes {

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
-#include "tests/oracles/diagnosis/scene.h"
+#include "tests/oracles/diagnosis/failure_state.h"
 
 namespace tests::diagnosis {
 namespace {
@@ -14,8 +14,8 @@ using absl::StrFormat;
 
 constexpr Nanos kShortestTimeout = 150 * kMilli;  // for an election, in the paper
 
-Found FindRefusedCommands(const Scene& scene, NodeId leader) {
-  const Life& life = scene.digest[leader];
+Found FindRefusedCommands(const FailureState& failure_state, NodeId leader) {
+  const Life& life = failure_state.digest[leader];
   const Streak& refused = life.refused_commands;
   const bool has_handed_over = life.transfer.has_value() && life.transfer->has_begun;
   const Nanos since = std::max(refused.first, has_handed_over ? life.transfer->at : kNotYet);
@@ -33,15 +33,15 @@ Found FindRefusedCommands(const Scene& scene, NodeId leader) {
 }
 
 // A leader that has not called for a while, though it has not left its term.
-Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nanos from,
-                         Nanos until) {
+Diagnosis ExplainSilence(const FailureState& failure_state, NodeId leader, NodeId follower,
+                         Nanos from, Nanos until) {
   Diagnosis found{.seen = {StrFormat("The leader n%d sent n%d nothing for %s.", leader, follower,
                                      For(until - from))},
                   .step = guesses::kSilentLeader.Text(),
                   .servers = {leader, follower}};
-  const Office& office = scene.digest[leader].office;
+  const Office& office = failure_state.digest[leader].office;
   const auto own = office.lanes.find(follower);
-  const int64_t compacted = scene.digest[leader].compacted;
+  const int64_t compacted = failure_state.digest[leader].compacted;
   const bool is_served = own == office.lanes.end() || own->second.stored.value() >= compacted;
   if (!is_served &&
       (office.last_call > from + kPrompt || !own->second.calls.back().refusal.empty())) {
@@ -66,15 +66,17 @@ Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nan
 }
 
 // The leader has stopped, though its term went on.
-Found FindAbdication(const Scene& scene, NodeId leader) {
-  const Life& life = scene.digest[leader];
+Found FindAbdication(const FailureState& failure_state, NodeId leader) {
+  const Life& life = failure_state.digest[leader];
   const Office& office = life.office;
-  if (office.last_call <= scene.calm_since || life.transfer.has_value()) return std::nullopt;
-  if (!scene.IsVoter(leader)) return std::nullopt;
-  const auto election = std::ranges::find_if(scene.digest.rounds(), [&](const Round& round) {
-    return round.candidate == leader && round.term == office.term && round.rpc != Rpc::kPreVote;
-  });
-  if (election == scene.digest.rounds().end() || election->denied <= office.last_call)
+  if (office.last_call <= failure_state.calm_since || life.transfer.has_value())
+    return std::nullopt;
+  if (!failure_state.IsVoter(leader)) return std::nullopt;
+  const auto election =
+      std::ranges::find_if(failure_state.digest.rounds(), [&](const Round& round) {
+        return round.candidate == leader && round.term == office.term && round.rpc != Rpc::kPreVote;
+      });
+  if (election == failure_state.digest.rounds().end() || election->denied <= office.last_call)
     return std::nullopt;
   std::vector<NodeId> answered;
   for (const auto& [follower, lane] : office.lanes) {
@@ -86,16 +88,16 @@ Found FindAbdication(const Scene& scene, NodeId leader) {
   }
   std::set<NodeId> with_leader(answered.begin(), answered.end());
   with_leader.insert(leader);
-  if (!scene.IsMajority(with_leader)) return std::nullopt;
+  if (!failure_state.IsMajority(with_leader)) return std::nullopt;
   return Diagnosis{
       .seen = {StrFormat("n%d stopped leading term %d after %s, although %s still replied.", leader,
                          office.term, For(office.last_call - office.since), Names(answered))},
-      .step = scene.steady ? guesses::kNeedlessStepDown.Text() : "",
+      .step = failure_state.steady ? guesses::kNeedlessStepDown.Text() : "",
       .servers = {leader}};
 }
 
 // The round is the first one after the term of a leader that its candidate has heard.
-Found ExplainChallenge(const Scene& scene, const Round& round) {
+Found ExplainChallenge(const FailureState& failure_state, const Round& round) {
   const Heard& heard = round.heard;
   const Nanos silence = round.began - heard.at;
   const Nanos pace = heard.times > 1 ? (heard.at - heard.first) / (heard.times - 1) : 0;
@@ -110,7 +112,8 @@ Found ExplainChallenge(const Scene& scene, const Round& round) {
   }
   // The leader is not to blame for a request that got lost.
   if (round.leader_called == kNotYet || round.leader_called > heard.at) return std::nullopt;
-  Diagnosis found = ExplainSilence(scene, heard.leader, round.candidate, heard.at, round.began);
+  Diagnosis found =
+      ExplainSilence(failure_state, heard.leader, round.candidate, heard.at, round.began);
   if (pace > kShortestTimeout) {
     absl::StrAppendFormat(&found.seen[0], " Its requests came every %s.", For(pace));
     found.step = guesses::kRareHeartbeats.Text();
@@ -120,8 +123,8 @@ Found ExplainChallenge(const Scene& scene, const Round& round) {
 
 }  // namespace
 
-Found FindIdleLeader(const Scene& scene, NodeId leader) {
-  const Life& life = scene.digest[leader];
+Found FindIdleLeader(const FailureState& failure_state, NodeId leader) {
+  const Life& life = failure_state.digest[leader];
   const bool has_office = life.office.term == life.term;
   const Nanos last_call = has_office ? life.office.last_call : kNotYet;
   if (life.denials.times >= 2 && last_call - life.denials.first > kOverdue) {
@@ -131,7 +134,7 @@ Found FindIdleLeader(const Scene& scene, NodeId leader) {
         .step = guesses::kWrongRole.Text(),
         .servers = {leader}};
   }
-  if (Found found = FindRefusedCommands(scene, leader)) return found;
+  if (Found found = FindRefusedCommands(failure_state, leader)) return found;
   if (life.has_taken_command && has_office && life.office.log_end.value() == 0) {
     return Diagnosis{
         .seen = {StrFormat("Start() on n%d accepted a command, but returned index 0, and the "
@@ -141,29 +144,29 @@ Found FindIdleLeader(const Scene& scene, NodeId leader) {
         .marks = {{.node = leader, .on = sim::EventMark::On::kRequest, .method = "Start"}}};
   }
   if (!has_office || life.own_call > life.office.since) return std::nullopt;
-  for (const NodeId follower : scene.PeersOf(leader)) {
+  for (const NodeId follower : failure_state.PeersOf(leader)) {
     const auto lane = life.office.lanes.find(follower);
     const Nanos last =
         lane == life.office.lanes.end() ? life.office.since : lane->second.calls.back().sent;
     const Nanos led = std::max(life.claimed, last_call);
-    if (led - std::max(last, scene.calm_since) < kOverdue) continue;
-    return ExplainSilence(scene, leader, follower, last, scene.now);
+    if (led - std::max(last, failure_state.calm_since) < kOverdue) continue;
+    return ExplainSilence(failure_state, leader, follower, last, failure_state.now);
   }
   return std::nullopt;
 }
 
-Found FindDeposedLeader(const Scene& scene) {
-  const std::deque<Round>& rounds = scene.digest.rounds();
-  for (const NodeId node : scene.Running()) {
-    if (Found found = FindAbdication(scene, node)) return found;
+Found FindDeposedLeader(const FailureState& failure_state) {
+  const std::deque<Round>& rounds = failure_state.digest.rounds();
+  for (const NodeId node : failure_state.Running()) {
+    if (Found found = FindAbdication(failure_state, node)) return found;
   }
   for (const Round& round : Backwards(rounds)) {
     if (round.rpc == Rpc::kVoteNow) return std::nullopt;  // a transfer
     const auto follows = [&](const Round& other) {
       return other.term == round.term && other.began < round.began &&
-             other.began > scene.calm_since;
+             other.began > failure_state.calm_since;
     };
-    if (round.began <= scene.calm_since || std::ranges::any_of(rounds, follows)) continue;
+    if (round.began <= failure_state.calm_since || std::ranges::any_of(rounds, follows)) continue;
     const bool has_led = round.own_last_call != kNotYet && round.own_term == round.term - 1;
     if (has_led && round.began - round.own_last_call < kShortestTimeout) {
       return Diagnosis{
@@ -174,11 +177,13 @@ Found FindDeposedLeader(const Scene& scene) {
           .traced_outputs = {round.traced}};
     }
     const Heard& heard = round.heard;
-    if (heard.at <= scene.calm_since || heard.term != round.term - 1) continue;
+    if (heard.at <= failure_state.calm_since || heard.term != round.term - 1) continue;
     if (round.may_have_heard_more) continue;
-    if (!scene.runs(heard.leader) || !scene.link(heard.leader, round.candidate)) continue;
-    if (!scene.ReachesMajority(heard.leader) || !scene.IsVoter(round.candidate)) continue;
-    if (Found found = ExplainChallenge(scene, round)) return found;
+    if (!failure_state.runs(heard.leader) || !failure_state.link(heard.leader, round.candidate))
+      continue;
+    if (!failure_state.ReachesMajority(heard.leader) || !failure_state.IsVoter(round.candidate))
+      continue;
+    if (Found found = ExplainChallenge(failure_state, round)) return found;
   }
   return std::nullopt;
 }

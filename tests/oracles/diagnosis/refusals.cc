@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
-#include "tests/oracles/diagnosis/scene.h"
+#include "tests/oracles/diagnosis/failure_state.h"
 
 namespace tests::diagnosis {
 namespace {
@@ -14,11 +14,11 @@ namespace {
 using absl::StrFormat;
 
 // The end of the voter's log at that moment, if no entry has reached it since its last request.
-std::optional<Position> LogOfVoter(const Scene& scene, NodeId voter, Nanos moment) {
-  const Life& life = scene.digest[voter];
+std::optional<Position> LogOfVoter(const FailureState& failure_state, NodeId voter, Nanos moment) {
+  const Life& life = failure_state.digest[voter];
   const Nanos changed = std::max(life.heard.at, life.office.last_call);
   if (changed > moment) return std::nullopt;
-  for (const Round& round : Backwards(scene.digest.rounds())) {
+  for (const Round& round : Backwards(failure_state.digest.rounds())) {
     if (round.candidate == voter && round.began > std::max(changed, life.booted))
       return round.log_end;
   }
@@ -26,41 +26,41 @@ std::optional<Position> LogOfVoter(const Scene& scene, NodeId voter, Nanos momen
   return is_empty ? std::optional(Position()) : std::nullopt;
 }
 
-bool HasVotedForAnother(const Scene& scene, const SeenCall& call) {
-  std::set<NodeId> candidates = scene.digest.VotesOf(call.to, call.term);
+bool HasVotedForAnother(const FailureState& failure_state, const SeenCall& call) {
+  std::set<NodeId> candidates = failure_state.digest.VotesOf(call.to, call.term);
   candidates.erase(call.from);
   return !candidates.empty();
 }
 
 // Returns the voter's log if the refusal has none of the four reasons.
-std::optional<Position> LogIfUnfounded(const Scene& scene, const SeenCall& call) {
+std::optional<Position> LogIfUnfounded(const FailureState& failure_state, const SeenCall& call) {
   if (call.replied == kNotYet || call.reply.yes) return std::nullopt;
   const bool is_pre_vote = call.rpc == Rpc::kPreVote;
   if (is_pre_vote ? call.reply.term >= call.term : call.reply.term > call.term) return std::nullopt;
-  if (!is_pre_vote && HasVotedForAnother(scene, call)) return std::nullopt;
-  const Life& life = scene.digest[call.to];
+  if (!is_pre_vote && HasVotedForAnother(failure_state, call)) return std::nullopt;
+  const Life& life = failure_state.digest[call.to];
   const Nanos led = std::max({life.heard.at, life.office.last_call, life.claimed, life.booted});
   const bool may_be_loyal =
       call.rpc != Rpc::kVoteNow && (is_pre_vote || call.reply.term < call.term);
   if (may_be_loyal && call.arrived - led < 2 * kOverdue) return std::nullopt;
-  const std::optional<Position> own = LogOfVoter(scene, call.to, call.arrived);
+  const std::optional<Position> own = LogOfVoter(failure_state, call.to, call.arrived);
   if (!own.has_value()) return std::nullopt;
   return IsBehind(call.position, *own) ? std::nullopt : own;
 }
 
-bool HasGrantedAny(const Scene& scene, Rpc rpc) {
-  return std::ranges::any_of(scene.digest.rounds(), [rpc](const Round& round) {
+bool HasGrantedAny(const FailureState& failure_state, Rpc rpc) {
+  return std::ranges::any_of(failure_state.digest.rounds(), [rpc](const Round& round) {
     return round.rpc == rpc &&
            std::ranges::any_of(round.asked, [](const auto& one) { return one.second.reply.yes; });
   });
 }
 
-Diagnosis ExplainRefusal(const Scene& scene, const SeenCall& call, Position own) {
+Diagnosis ExplainRefusal(const FailureState& failure_state, const SeenCall& call, Position own) {
   const bool is_pre_vote = call.rpc == Rpc::kPreVote;
   // A voter that has adopted the term and grants other requests probably compares in the wrong order.
   const bool has_longer_log = own != call.position && own.index > call.position.index;
   const bool compares = (is_pre_vote || call.reply.term == call.term) && has_longer_log &&
-                        HasGrantedAny(scene, call.rpc);
+                        HasGrantedAny(failure_state, call.rpc);
   const sim::Guess& guess = compares      ? guesses::kWrongComparison
                             : is_pre_vote ? guesses::kWrongPreVoteRefusal
                                           : guesses::kWrongRefusal;
@@ -74,13 +74,14 @@ Diagnosis ExplainRefusal(const Scene& scene, const SeenCall& call, Position own)
 }
 
 // The evidence against the end of the log that this round names, or an empty text.
-std::string DoubtAboutLogEnd(const Scene& scene, const Round& round, bool trusts_storing) {
+std::string DoubtAboutLogEnd(const FailureState& failure_state, const Round& round,
+                             bool trusts_storing) {
   const Position end = round.log_end;
   if ((end.index > 0) != (end.term > 0)) return "But no log can end there.";
   // A request that names an empty log has more likely left its fields unset than lost every entry.
   if (!trusts_storing && end.index > 0) return "";
   const NodeId leader = round.heard.leader;
-  const Office& office = scene.digest[leader].office;
+  const Office& office = failure_state.digest[leader].office;
   const auto lane = office.lanes.find(round.candidate);
   if (round.heard.at == kNotYet || office.term != round.heard.term || lane == office.lanes.end())
     return "";
@@ -91,9 +92,9 @@ std::string DoubtAboutLogEnd(const Scene& scene, const Round& round, bool trusts
 
 }  // namespace
 
-Found FindFalseLogEnd(const Scene& scene, bool trusts_storing) {
-  for (const Round& round : Backwards(scene.digest.rounds())) {
-    const std::string doubt = DoubtAboutLogEnd(scene, round, trusts_storing);
+Found FindFalseLogEnd(const FailureState& failure_state, bool trusts_storing) {
+  for (const Round& round : Backwards(failure_state.digest.rounds())) {
+    const std::string doubt = DoubtAboutLogEnd(failure_state, round, trusts_storing);
     if (doubt.empty()) continue;
     return Diagnosis{
         .seen = {StrFormat("n%d asks for votes with a log that ends at index %d of term %d. %s",
@@ -105,18 +106,18 @@ Found FindFalseLogEnd(const Scene& scene, bool trusts_storing) {
   return std::nullopt;
 }
 
-Found FindWrongRefusal(const Scene& scene, const std::vector<const Round*>& rounds) {
+Found FindWrongRefusal(const FailureState& failure_state, const std::vector<const Round*>& rounds) {
   Found best;
   int times = 0;
   for (const Round* round : rounds) {
     for (const auto& [voter, call] : round->asked) {
-      const std::optional<Position> own = LogIfUnfounded(scene, call);
-      if (own.has_value() && ++times == 1) best = ExplainRefusal(scene, call, *own);
+      const std::optional<Position> own = LogIfUnfounded(failure_state, call);
+      if (own.has_value() && ++times == 1) best = ExplainRefusal(failure_state, call, *own);
     }
   }
   // A single refusal may follow a vote that a crash has hidden from the judge.
   if (times < 2) return std::nullopt;
-  if (Found found = FindFalseLogEnd(scene, /*trusts_storing=*/true)) return found;
+  if (Found found = FindFalseLogEnd(failure_state, /*trusts_storing=*/true)) return found;
   return best;
 }
 

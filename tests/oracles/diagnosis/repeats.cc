@@ -9,7 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "tests/oracles/diagnosis/scene.h"
+#include "tests/oracles/diagnosis/failure_state.h"
 
 namespace tests::diagnosis {
 namespace {
@@ -32,18 +32,19 @@ struct Elections {
 };
 
 // The server that has stood most often since the last fault, if it stands again and again.
-std::optional<Elections> MostElections(const Scene& scene) {
+std::optional<Elections> MostElections(const FailureState& failure_state) {
   Elections most;
-  for (const NodeId node : scene.Running()) {
+  for (const NodeId node : failure_state.Running()) {
     Streak rounds;
     int64_t last_output = sim::TracedOutputs::kNone;
-    for (const Round& round : scene.digest.rounds()) {
-      const bool counts = round.rpc == Rpc::kVote && round.began >= scene.calm_since;
+    for (const Round& round : failure_state.digest.rounds()) {
+      const bool counts = round.rpc == Rpc::kVote && round.began >= failure_state.calm_since;
       if (!counts || round.candidate != node) continue;
       rounds.Add(round.began);
       last_output = round.traced;
     }
-    const bool goes_on = scene.now - rounds.last < kLongOverdue && scene.ReachesMajority(node);
+    const bool goes_on =
+        failure_state.now - rounds.last < kLongOverdue && failure_state.ReachesMajority(node);
     if (goes_on && rounds.times > most.rounds.times) most = {node, rounds, last_output};
   }
   return most.rounds.times >= kManyRepeats ? std::optional(most) : std::nullopt;
@@ -51,10 +52,10 @@ std::optional<Elections> MostElections(const Scene& scene) {
 
 }  // namespace
 
-Found FindHastyElections(const Scene& scene) {
+Found FindHastyElections(const FailureState& failure_state) {
   constexpr Nanos kHasty = 100 * kMilli;  // the paper's shortest timeout is 150 ms
-  const std::optional<Elections> most = MostElections(scene);
-  if (!most.has_value() || scene.now - most->rounds.last > kOverdue) return std::nullopt;
+  const std::optional<Elections> most = MostElections(failure_state);
+  if (!most.has_value() || failure_state.now - most->rounds.last > kOverdue) return std::nullopt;
   const Streak& rounds = most->rounds;
   if (rounds.last - rounds.first >= kHasty * (rounds.times - 1)) return std::nullopt;
   return Diagnosis{
@@ -64,12 +65,12 @@ Found FindHastyElections(const Scene& scene) {
       .traced_outputs = {most->last_output}};
 }
 
-Found FindRepeatedSnapshot(const Scene& scene, NodeId leader) {
-  const Life& life = scene.digest[leader];
+Found FindRepeatedSnapshot(const FailureState& failure_state, NodeId leader) {
+  const Life& life = failure_state.digest[leader];
   if (life.office.term != life.term) return std::nullopt;
   for (const auto& [follower, lane] : life.office.lanes) {
     const auto& [call, answers] = lane.same_snapshot;
-    const bool goes_on = scene.now - answers.last < kOverdue;
+    const bool goes_on = failure_state.now - answers.last < kOverdue;
     if (answers.times < kManyRepeats || !call.reply.yes || !goes_on) continue;
     // A follower that refuses the entries after the snapshot gets it again, and rightly so.
     if (lane.last_rejection > answers.first) continue;

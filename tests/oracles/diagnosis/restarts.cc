@@ -9,7 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "tests/oracles/diagnosis/scene.h"
+#include "tests/oracles/diagnosis/failure_state.h"
 #include "tests/oracles/rules.h"
 
 namespace tests::diagnosis {
@@ -52,14 +52,15 @@ bool MayLackState(const Life& life, Needs needs) {
   return needs == Needs::kApplying || !restart.has_log_again;
 }
 
-std::vector<NodeId> SuspectsOf(const Scene& scene, const Diagnosis& found) {
-  if (found.servers.empty()) return scene.Running();
+std::vector<NodeId> SuspectsOf(const FailureState& failure_state, const Diagnosis& found) {
+  if (found.servers.empty()) return failure_state.Running();
   std::vector<NodeId> suspects;
   for (const NodeId node : found.servers) {
-    if (node < scene.servers.first || node >= scene.servers.end()) continue;  // a client
+    if (node < failure_state.servers.first || node >= failure_state.servers.end())
+      continue;  // a client
     suspects.push_back(node);
     // A snapshot that its sender has not restored fails on the receiver.
-    const Life& life = scene.digest[node];
+    const Life& life = failure_state.digest[node];
     const bool is_installing =
         life.heard.rpc == Rpc::kSnapshot || life.installed.value() > life.applied.value();
     if (is_installing && life.heard.at != kNotYet) suspects.push_back(life.heard.leader);
@@ -110,21 +111,22 @@ void Digest::NoteLogInReply(const SeenCall& call) {
   }
 }
 
-void AddRestart(const Scene& scene, const sim::Rule* rule, Diagnosis* found) {
+void AddRestart(const FailureState& failure_state, const sim::Rule* rule, Diagnosis* found) {
   const Needs needs = NeedsOf(rule);
   const auto shows_loss = [&](NodeId node) {
-    const Restart& restart = scene.digest[node].restart;
+    const Restart& restart = failure_state.digest[node].restart;
     return !restart.sign_of_loss.empty() && !restart.has_log_again;
   };
-  std::vector<NodeId> suspects = SuspectsOf(scene, *found);
+  std::vector<NodeId> suspects = SuspectsOf(failure_state, *found);
   const NodeId main_suspect = found->servers.empty() ? sim::kJudge : found->servers.front();
   // A voter that has lost its log makes another server violate a rule.
-  std::ranges::copy_if(scene.Running(), std::back_inserter(suspects), shows_loss);
-  std::erase_if(suspects, [&](NodeId node) { return !MayLackState(scene.digest[node], needs); });
+  std::ranges::copy_if(failure_state.Running(), std::back_inserter(suspects), shows_loss);
+  std::erase_if(suspects,
+                [&](NodeId node) { return !MayLackState(failure_state.digest[node], needs); });
   if (suspects.empty()) return;
   std::ranges::stable_partition(suspects, shows_loss);
   const NodeId node = suspects.front();
-  const std::string restart = DescribeRestart(node, scene.digest[node]);
+  const std::string restart = DescribeRestart(node, failure_state.digest[node]);
   if (shows_loss(node) || node == main_suspect)
     found->marks.push_back({node, sim::EventMark::On::kRestart});
   if (!shows_loss(node)) {
@@ -136,7 +138,7 @@ void AddRestart(const Scene& scene, const sim::Rule* rule, Diagnosis* found) {
   std::ranges::stable_partition(found->servers, [node](NodeId it) { return it == node; });
   // One server's loss does not excuse the crash of another.
   const bool is_crash_of_another = rule == nullptr && node != main_suspect;
-  if (!is_crash_of_another && !scene.has_service) found->step = guesses::kLostState.Text();
+  if (!is_crash_of_another && !failure_state.has_service) found->step = guesses::kLostState.Text();
 }
 
 }  // namespace tests::diagnosis

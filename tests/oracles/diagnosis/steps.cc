@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "absl/strings/str_format.h"
-#include "tests/oracles/diagnosis/scene.h"
+#include "tests/oracles/diagnosis/failure_state.h"
 #include "tests/oracles/rules.h"
 
 namespace tests::diagnosis {
@@ -17,9 +17,11 @@ using absl::StrFormat;
 using namespace raft_rules;  // NOLINT(google-build-using-namespace): this file names many rules
 
 // The message that the server was sending when the run failed, if any.
-std::optional<LastMessage> LastMessageOf(const Scene& scene, std::optional<NodeId> node) {
-  const LastMessage& traced = scene.digest.last_message();
-  return traced.node == node && traced.at == scene.now ? std::optional(traced) : std::nullopt;
+std::optional<LastMessage> LastMessageOf(const FailureState& failure_state,
+                                         std::optional<NodeId> node) {
+  const LastMessage& traced = failure_state.digest.last_message();
+  return traced.node == node && traced.at == failure_state.now ? std::optional(traced)
+                                                               : std::nullopt;
 }
 
 // True if the server has asked or answered in this election before `moment`.
@@ -33,11 +35,11 @@ bool HasTakenPart(const Round& round, NodeId node, Nanos moment) {
 
 // A server that has lost its state counts the terms from the start. Its log then breaks rules that
 // would blame correct handlers.
-Found FindRepeatedTerm(const Scene& scene) {
-  for (const NodeId node : scene.Running()) {
-    const Life& life = scene.digest[node];
+Found FindRepeatedTerm(const FailureState& failure_state) {
+  for (const NodeId node : failure_state.Running()) {
+    const Life& life = failure_state.digest[node];
     if (life.is_first || life.office.term == 0) continue;
-    for (const Round& round : scene.digest.rounds()) {
+    for (const Round& round : failure_state.digest.rounds()) {
       if (round.term < life.office.term || !HasTakenPart(round, node, life.booted)) continue;
       return Diagnosis{
           .seen = {StrFormat("n%d was in term %d before its restart, and led term %d after it.",
@@ -50,8 +52,8 @@ Found FindRepeatedTerm(const Scene& scene) {
   return std::nullopt;
 }
 
-Found FindElectionInTermZero(const Scene& scene) {
-  for (const Round& round : scene.digest.rounds()) {
+Found FindElectionInTermZero(const FailureState& failure_state) {
+  for (const Round& round : failure_state.digest.rounds()) {
     if (round.term != 0 || round.led == kNotYet) continue;
     return Diagnosis{.seen = {StrFormat("n%d asked for votes in term 0.", round.candidate)},
                      .step = guesses::kEndlessElection.Text(),
@@ -120,53 +122,56 @@ bool IsCommitOfFollower(const sim::Rule& rule, const Life& life,
 
 }  // namespace
 
-Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId> in_step) {
+Found StepOfRule(const FailureState& failure_state, const sim::Rule& rule,
+                 std::optional<NodeId> in_step) {
   if (rule.verdict == sim::Verdict::kSafety && rule.subject != sim::Rule::kAboutSaves) {
-    if (Found found = FindRepeatedTerm(scene)) return found;
+    if (Found found = FindRepeatedTerm(failure_state)) return found;
   }
   if (rule.id == kOneLeader.id || sim::WithoutCase(rule.id) == kMajorityVote.id ||
       rule.id == kLeadOwnTerm.id) {
-    if (Found found = ExplainFalseLeader(scene)) return found;
-    if (Found found = FindElectionInTermZero(scene)) return found;
-    if (Found found = in_step.has_value() ? std::nullopt : ExplainMereClaim(scene)) return found;
+    if (Found found = ExplainFalseLeader(failure_state)) return found;
+    if (Found found = FindElectionInTermZero(failure_state)) return found;
+    if (Found found = in_step.has_value() ? std::nullopt : ExplainMereClaim(failure_state))
+      return found;
   }
-  if (in_step.has_value() && !scene.members.has_value() &&
+  if (in_step.has_value() && !failure_state.members.has_value() &&
       (rule.id == kMajorityVote.id || rule.id == kPreVoteFirst.id)) {
-    if (Found found = ExplainOldVotes(scene, *in_step, rule.id == kPreVoteFirst.id)) return found;
+    if (Found found = ExplainOldVotes(failure_state, *in_step, rule.id == kPreVoteFirst.id))
+      return found;
   }
   if (rule.id == kBytes.id || rule.id == kIdleRpcs.id || rule.id == kCommandRpcs.id) {
-    if (Found found = FindDoubledRequests(scene)) return found;
+    if (Found found = FindDoubledRequests(failure_state)) return found;
   }
   if (rule.id == kAppendOnly.id || rule.id == kUpToDate.id || rule.id == kKeepEntries.id ||
       rule.id == kLeaderCompleteness.id) {
-    if (Found found = FindFalseLogEnd(scene, /*trusts_storing=*/false)) return found;
+    if (Found found = FindFalseLogEnd(failure_state, /*trusts_storing=*/false)) return found;
   }
   if (rule.id == kElectionRpcs.id || rule.id == kIdleRpcs.id) {
-    if (Found found = FindHastyElections(scene)) return found;
+    if (Found found = FindHastyElections(failure_state)) return found;
   }
   if (rule.id == kRpcBudget.id) {
-    if (Found found = FindFlood(scene)) return found;
+    if (Found found = FindFlood(failure_state)) return found;
   }
   Diagnosis found;
   if (rule.id == kRpcBudget.id || rule.id == kIdleRpcs.id || rule.id == kCommandRpcs.id ||
       rule.id == kElectionRpcs.id) {
-    found = MostFrequentRpc(scene);
+    found = MostFrequentRpc(failure_state);
   }
   if (in_step.has_value()) {
-    const Life& life = scene.digest[*in_step];
-    const std::optional<LastMessage> traced = LastMessageOf(scene, in_step);
+    const Life& life = failure_state.digest[*in_step];
+    const std::optional<LastMessage> traced = LastMessageOf(failure_state, in_step);
     if (Found late = traced.has_value() ? FindLateRequest(rule, *traced, life) : std::nullopt)
       return late;
     if (rule.id == kApplyOrder.id || sim::WithoutCase(rule.id) == kSnapshotOrder.id) {
       AddPreviousApply(*in_step, life, &found);
-      if (!scene.has_service) AddStartOfApplying(*in_step, life, &found);
+      if (!failure_state.has_service) AddStartOfApplying(*in_step, life, &found);
     }
     if (rule.id == kSnapshotContent.id) AddInstallation(*in_step, life, &found);
     if (IsCommitOfFollower(rule, life, traced)) found.step = sim::GuessFor(kFollowerCommit);
     found.servers = {*in_step};
     if (traced.has_value()) found.servers.push_back(traced->other);
   }
-  if (scene.members.has_value() &&
+  if (failure_state.members.has_value() &&
       (rule.id == kPreVoteFirst.id || sim::WithoutCase(rule.id) == kMajorityVote.id)) {
     found.seen = {
         "The members can change in this test. The tests count the latest voters in the candidate's "

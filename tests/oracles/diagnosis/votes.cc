@@ -5,38 +5,40 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
-#include "tests/oracles/diagnosis/scene.h"
+#include "tests/oracles/diagnosis/failure_state.h"
 
 namespace tests::diagnosis {
 namespace {
 
 using absl::StrFormat;
 
-bool HasStood(const Scene& scene, NodeId node, int64_t term) {
-  return scene.digest.VotesOf(node, term).contains(node);
+bool HasStood(const FailureState& failure_state, NodeId node, int64_t term) {
+  return failure_state.digest.VotesOf(node, term).contains(node);
 }
 
-bool HasLateVote(const Scene& scene, NodeId node) {
-  const auto is_new_yes = [&scene](const auto& asked) {
+bool HasLateVote(const FailureState& failure_state, NodeId node) {
+  const auto is_new_yes = [&failure_state](const auto& asked) {
     const SeenCall& call = asked.second;
-    return call.reply.yes && call.returned != kNotYet && scene.now - call.returned <= kMilli;
+    return call.reply.yes && call.returned != kNotYet &&
+           failure_state.now - call.returned <= kMilli;
   };
-  return std::ranges::any_of(scene.digest.rounds(), [&](const Round& round) {
+  return std::ranges::any_of(failure_state.digest.rounds(), [&](const Round& round) {
     return round.candidate == node && round.rpc != Rpc::kPreVote &&
-           round.term < scene.digest[node].term && std::ranges::any_of(round.asked, is_new_yes);
+           round.term < failure_state.digest[node].term &&
+           std::ranges::any_of(round.asked, is_new_yes);
   });
 }
 
 }  // namespace
 
 // The judge cannot see which replies a server counts. So the evidence has only the replies that have arrived.
-Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote) {
+Found ExplainOldVotes(const FailureState& failure_state, NodeId node, bool is_pre_vote) {
   const Round* last = nullptr;
   std::vector<NodeId> fresh;
   std::set<NodeId> late;  // their yes to an earlier round has arrived during the last one
-  for (const Round& round : Backwards(scene.digest.rounds())) {
+  for (const Round& round : Backwards(failure_state.digest.rounds())) {
     if (round.candidate != node || (round.rpc == Rpc::kPreVote) != is_pre_vote) continue;
-    if (round.began < scene.digest[node].booted) break;
+    if (round.began < failure_state.digest[node].booted) break;
     if (last == nullptr) last = &round;
     for (const auto& [voter, call] : round.asked) {
       if (call.returned == kNotYet || !call.reply.yes) continue;
@@ -46,9 +48,9 @@ Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote) {
   }
   std::set<NodeId> votes(fresh.begin(), fresh.end());
   votes.insert(node);
-  if (last == nullptr || scene.IsMajority(votes)) return std::nullopt;
+  if (last == nullptr || failure_state.IsMajority(votes)) return std::nullopt;
   votes.insert(late.begin(), late.end());
-  const bool counts_late = scene.IsMajority(votes);
+  const bool counts_late = failure_state.IsMajority(votes);
   const std::string got = StrFormat("Its %s for term %d got %s", NameOf(last->rpc), last->term,
                                     fresh.empty() ? "no vote" : "a vote from " + Names(fresh));
   return Diagnosis{
@@ -60,13 +62,13 @@ Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote) {
       .traced_outputs = {last->traced}};
 }
 
-Found ExplainMereClaim(const Scene& scene) {
+Found ExplainMereClaim(const FailureState& failure_state) {
   const auto is_yes = [](const auto& asked) {
     return asked.second.returned != kNotYet && asked.second.reply.yes;
   };
-  for (const Round& round : Backwards(scene.digest.rounds())) {
+  for (const Round& round : Backwards(failure_state.digest.rounds())) {
     const NodeId node = round.candidate;
-    const Life& life = scene.digest[node];
+    const Life& life = failure_state.digest[node];
     if (round.rpc == Rpc::kPreVote || round.term != life.term || life.claimed == kNotYet ||
         life.office.term == life.term || std::ranges::any_of(round.asked, is_yes)) {
       continue;
@@ -80,14 +82,14 @@ Found ExplainMereClaim(const Scene& scene) {
   return std::nullopt;
 }
 
-Found ExplainFalseLeader(const Scene& scene) {
-  for (const NodeId node : scene.Running()) {
-    const Life& life = scene.digest[node];
+Found ExplainFalseLeader(const FailureState& failure_state) {
+  for (const NodeId node : failure_state.Running()) {
+    const Life& life = failure_state.digest[node];
     const bool traced_outputs =
         life.claimed != kNotYet || (life.office.term == life.term && life.office.since != kNotYet);
-    const auto& rounds = scene.digest.rounds();
+    const auto& rounds = failure_state.digest.rounds();
     if (!traced_outputs || (!rounds.empty() && life.term < rounds.front().term)) continue;
-    if (HasStood(scene, node, life.term) || scene.IsMajority({node})) continue;
+    if (HasStood(failure_state, node, life.term) || failure_state.IsMajority({node})) continue;
     // Without a request as leader, only an answer to the test can have made the claim.
     const bool has_called = life.office.term == life.term && life.office.last_call != kNotYet;
     const bool has_led = std::ranges::any_of(rounds, [&](const Round& round) {
@@ -99,9 +101,9 @@ Found ExplainFalseLeader(const Scene& scene) {
     return Diagnosis{
         .seen = {StrFormat("n%d %s as leader of term %d, but never requested votes in that term.",
                            node, claim, life.term)},
-        .step = HasLateVote(scene, node) ? guesses::kLateVote.Text()
-                : has_led                ? guesses::kNoStepDown.Text()
-                                         : "",
+        .step = HasLateVote(failure_state, node) ? guesses::kLateVote.Text()
+                : has_led                        ? guesses::kNoStepDown.Text()
+                                                 : "",
         .servers = {node}};
   }
   return std::nullopt;

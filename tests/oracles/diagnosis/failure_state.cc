@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "tests/oracles/diagnosis/scene.h"
+#include "tests/oracles/diagnosis/failure_state.h"
 
 #include <algorithm>
 
@@ -11,13 +11,14 @@ namespace tests::diagnosis {
 namespace {
 
 // The committed members, and all later ones that a leader has sent.
-std::vector<raft::Members> MembersThatMayCount(const Scene& scene) {
+std::vector<raft::Members> MembersThatMayCount(const FailureState& failure_state) {
   raft::Members everyone;
-  for (int server = 0; server < scene.servers.count; ++server) everyone.voters.insert(server);
-  std::vector<raft::Members> all = {scene.members.value_or(everyone)};
-  if (!scene.members.has_value()) return all;
-  const int64_t applied = scene.LastApplied();
-  for (const auto& [index, members] : scene.digest.members()) {
+  for (int server = 0; server < failure_state.servers.count; ++server)
+    everyone.voters.insert(server);
+  std::vector<raft::Members> all = {failure_state.members.value_or(everyone)};
+  if (!failure_state.members.has_value()) return all;
+  const int64_t applied = failure_state.LastApplied();
+  for (const auto& [index, members] : failure_state.digest.members()) {
     if (index > applied) all.push_back(members);
   }
   return all;
@@ -25,7 +26,7 @@ std::vector<raft::Members> MembersThatMayCount(const Scene& scene) {
 
 }  // namespace
 
-std::vector<NodeId> Scene::Running() const {
+std::vector<NodeId> FailureState::Running() const {
   std::vector<NodeId> running;
   for (NodeId node = servers.first; node < servers.end(); ++node) {
     if (runs(node)) running.push_back(node);
@@ -33,7 +34,7 @@ std::vector<NodeId> Scene::Running() const {
   return running;
 }
 
-std::vector<NodeId> Scene::PeersOf(NodeId node) const {
+std::vector<NodeId> FailureState::PeersOf(NodeId node) const {
   const std::vector<raft::Members> all = MembersThatMayCount(*this);
   std::vector<NodeId> peers = Running();
   std::erase_if(peers, [&](NodeId peer) {
@@ -48,7 +49,7 @@ std::vector<NodeId> Scene::PeersOf(NodeId node) const {
   return peers;
 }
 
-bool Scene::IsMajority(const std::set<NodeId>& some) const {
+bool FailureState::IsMajority(const std::set<NodeId>& some) const {
   const auto has_most_of = [&](const std::set<int>& voters) {
     const auto is_voter = [&](NodeId node) { return voters.contains(node - servers.first); };
     return std::ranges::count_if(some, is_voter) > std::ssize(voters) / 2;
@@ -58,24 +59,24 @@ bool Scene::IsMajority(const std::set<NodeId>& some) const {
   });
 }
 
-bool Scene::ReachesMajority(NodeId node) const {
+bool FailureState::ReachesMajority(NodeId node) const {
   const std::vector<NodeId> peers = PeersOf(node);
   std::set<NodeId> reached(peers.begin(), peers.end());
   reached.insert(node);
   return runs(node) && IsMajority(reached);
 }
 
-bool Scene::IsVoter(NodeId node) const {
+bool FailureState::IsVoter(NodeId node) const {
   return std::ranges::all_of(MembersThatMayCount(*this), [&](const raft::Members& one) {
     return one.voters.contains(node - servers.first);
   });
 }
 
-std::optional<raft::Members> Scene::LatestMembers() const {
+std::optional<raft::Members> FailureState::LatestMembers() const {
   return members.has_value() ? std::optional(MembersThatMayCount(*this).back()) : std::nullopt;
 }
 
-int64_t Scene::LastApplied() const {
+int64_t FailureState::LastApplied() const {
   int64_t last = 0;
   for (NodeId node = servers.first; node < servers.end(); ++node) {
     last = std::max(last, digest[node].applied.value());
@@ -83,7 +84,7 @@ int64_t Scene::LastApplied() const {
   return last;
 }
 
-std::optional<NodeId> Scene::Leader() const {
+std::optional<NodeId> FailureState::Leader() const {
   std::optional<NodeId> leader;
   for (const NodeId node : Running()) {
     const Life& life = digest[node];

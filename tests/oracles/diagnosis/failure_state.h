@@ -7,8 +7,8 @@
 // A diagnosis states one fact, which the screen shows, and marks the events behind it. It takes its
 // guess, if the fact allows one, from tests/oracles/guesses.h.
 
-#ifndef RAFTLAB_TESTS_ORACLES_DIAGNOSIS_SCENE_H_
-#define RAFTLAB_TESTS_ORACLES_DIAGNOSIS_SCENE_H_
+#ifndef RAFTLAB_TESTS_ORACLES_DIAGNOSIS_FAILURE_STATE_H_
+#define RAFTLAB_TESTS_ORACLES_DIAGNOSIS_FAILURE_STATE_H_
 
 #include <cstdint>
 #include <functional>
@@ -37,7 +37,7 @@ inline constexpr Nanos kLongOverdue = 2900 * kMilli;
 // A server may ignore a reply that took longer than this.
 inline constexpr Nanos kPrompt = 100 * kMilli;
 
-struct Scene {
+struct FailureState {
   const Digest& digest;
   Servers servers;
   Nanos now = 0;
@@ -89,61 +89,63 @@ inline sim::EventMark LastReplyTo(NodeId node, Rpc rpc, Nanos until = sim::kNeve
 // --- The links of the chain, in its order. ---
 
 // A handler that does not return.
-Found FindSilentHandler(const Scene& scene);
+Found FindSilentHandler(const FailureState& failure_state);
 // No leader: no candidate, votes that are refused, or votes that are not counted (elections.cc).
-Found FindBlockedElection(const Scene& scene);
-Found FindUncountedVotes(const Scene& scene, const Round& round);
+Found FindBlockedElection(const FailureState& failure_state);
+Found FindUncountedVotes(const FailureState& failure_state, const Round& round);
 // Only marks the last election and a refusal in it.
-Found MarkLastElection(const Scene& scene);
+Found MarkLastElection(const FailureState& failure_state);
 // Servers that do not stand for election (candidates.cc).
-Found FindMissingCandidate(const Scene& scene);
+Found FindMissingCandidate(const FailureState& failure_state);
 // A vote that was refused without a reason, in these rounds, newest first (refusals.cc).
-Found FindWrongRefusal(const Scene& scene, const std::vector<const Round*>& rounds);
+Found FindWrongRefusal(const FailureState& failure_state, const std::vector<const Round*>& rounds);
 // A request for votes that names a wrong end of the candidate's log. With `trusts_storing`, an
 // end before the acknowledged entries counts, too.
-Found FindFalseLogEnd(const Scene& scene, bool trusts_storing);
+Found FindFalseLogEnd(const FailureState& failure_state, bool trusts_storing);
 // The last leader that lost its term though nothing failed (leaders.cc).
-Found FindDeposedLeader(const Scene& scene);
+Found FindDeposedLeader(const FailureState& failure_state);
 // A leader that sends no heartbeats, denies its office, or refuses commands.
-Found FindIdleLeader(const Scene& scene, NodeId leader);
+Found FindIdleLeader(const FailureState& failure_state, NodeId leader);
 // A follower that gets nothing, refuses, or lacks a snapshot (followers.cc).
-Found FindStuckFollower(const Scene& scene, NodeId leader, NodeId follower);
+Found FindStuckFollower(const FailureState& failure_state, NodeId leader, NodeId follower);
 // No commit, and no apply (commits.cc).
-Found FindBlockedCommit(const Scene& scene, NodeId leader);
-Found FindBlockedApply(const Scene& scene, NodeId node);
+Found FindBlockedCommit(const FailureState& failure_state, NodeId leader);
+Found FindBlockedApply(const FailureState& failure_state, NodeId node);
 // Transfers and changes of the members (changes.cc).
-Found FindBlockedTransfer(const Scene& scene);
-Found FindBlockedChange(const Scene& scene);
+Found FindBlockedTransfer(const FailureState& failure_state);
+Found FindBlockedChange(const FailureState& failure_state);
 
 // A leader without an election (votes.cc).
-Found ExplainFalseLeader(const Scene& scene);
+Found ExplainFalseLeader(const FailureState& failure_state);
 // A candidate without votes says that it leads, but sends nothing as a leader.
-Found ExplainMereClaim(const Scene& scene);
+Found ExplainMereClaim(const FailureState& failure_state);
 // The server acts as if it had won, but its last round has no majority.
-Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote);
+Found ExplainOldVotes(const FailureState& failure_state, NodeId node, bool is_pre_vote);
 
 // What repeats in a run without progress (repeats.cc).
-Found FindHastyElections(const Scene& scene);
-Found FindRepeatedSnapshot(const Scene& scene, NodeId leader);
+Found FindHastyElections(const FailureState& failure_state);
+Found FindRepeatedSnapshot(const FailureState& failure_state, NodeId leader);
 
 // The cause of far too many calls, if the calls show it (floods.cc).
-Found FindFlood(const Scene& scene);
-Found FindDoubledRequests(const Scene& scene);
-sim::Diagnosis MostFrequentRpc(const Scene& scene);
+Found FindFlood(const FailureState& failure_state);
+Found FindDoubledRequests(const FailureState& failure_state);
+sim::Diagnosis MostFrequentRpc(const FailureState& failure_state);
 
 // If a suspect has restarted since it last had the state that the rule is about, adds that restart to the
 // evidence. If its messages show a loss, that becomes the guess (restarts.cc). The rule is null for a crash.
-void AddRestart(const Scene& scene, const sim::Rule* rule, Diagnosis* found);
+void AddRestart(const FailureState& failure_state, const sim::Rule* rule, Diagnosis* found);
 
 // Walks the chain (chain.cc).
-RaftHealth HealthOf(const Scene& scene);
+RaftHealth HealthOf(const FailureState& failure_state);
 // Chooses the searches by the broken rule. `in_step` is as in sim::Diagnoser.
-Found DiagnosisOf(const Scene& scene, const sim::Failure& failure, std::optional<NodeId> in_step);
+Found DiagnosisOf(const FailureState& failure_state, const sim::Failure& failure,
+                  std::optional<NodeId> in_step);
 // What may explain the server's crash (crashes.cc).
-Found StepBeforeStop(const Scene& scene, NodeId node);
+Found StepBeforeStop(const FailureState& failure_state, NodeId node);
 // The facts behind a broken rule, from the failing server's past (steps.cc).
-Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId> in_step);
+Found StepOfRule(const FailureState& failure_state, const sim::Rule& rule,
+                 std::optional<NodeId> in_step);
 
 }  // namespace tests::diagnosis
 
-#endif  // RAFTLAB_TESTS_ORACLES_DIAGNOSIS_SCENE_H_
+#endif  // RAFTLAB_TESTS_ORACLES_DIAGNOSIS_FAILURE_STATE_H_
