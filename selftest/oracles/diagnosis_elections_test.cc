@@ -29,7 +29,7 @@ TEST_F(Elections, AnUnknownTermIsNotZero) {
   const auto seen = [&] { return HealthOf(alone).blocked.value_or(Diagnosis()).seen; };
   EXPECT_THAT(seen(), testing::ElementsAre(HasSubstr("its term is unknown")));
   EXPECT_THAT(HealthOf(alone).summary, testing::Not(HasSubstr("0")));
-  digest_.Says(0, 30, /*leads=*/false, now_);
+  recent_.Says(0, 30, /*leads=*/false, now_);
   EXPECT_THAT(seen(), testing::ElementsAre(HasSubstr("last reported term 30")));
 }
 
@@ -53,7 +53,7 @@ TEST_F(Elections, VotesAreNotCounted) {
   Wait(2000);
   Stand(0, 1, true);
   Wait(300);
-  digest_.Says(0, 1, /*leads=*/false, now_);
+  recent_.Says(0, 1, /*leads=*/false, now_);
   EXPECT_THAT(Told(kElection), Guesses(guesses::kUncountedVotes));
 }
 
@@ -173,7 +173,7 @@ TEST_F(Elections, ALeaderSendsNoHeartbeat) {
   Wait(400);
   Stand(0, 1, true);
   Wait(200);
-  digest_.Says(0, 1, /*leads=*/true, now_);
+  recent_.Says(0, 1, /*leads=*/true, now_);
   Wait(200);
   Stand(1, 2, true);
   EXPECT_THAT(Told(raft_rules::kLeaderStays), Guesses(guesses::kNoHeartbeats));
@@ -202,14 +202,14 @@ TEST_F(Elections, ALeaderStepsDownThoughAllAnswer) {
   Stand(0, 1, true);
   Beat({}, {}, 4);
   Wait(400);
-  digest_.Says(0, 1, /*leads=*/false, now_);
+  recent_.Says(0, 1, /*leads=*/false, now_);
   EXPECT_THAT(Told(raft_rules::kSteadyLeader), Guesses(guesses::kNeedlessStepDown));
 }
 
 TEST_F(Elections, ALeaderGoesOnInANewerTerm) {
   Stand(0, 1, true);
   Beat({}, {}, 1);
-  digest_.Says(0, 2, /*leads=*/true, now_);
+  recent_.Says(0, 2, /*leads=*/true, now_);
   EXPECT_THAT(Told(raft_rules::kOneLeader), HasSubstr("answers GetState() as leader"));
 }
 
@@ -231,7 +231,7 @@ TEST_F(Elections, HastyElectionsAreNamedByTheirPace) {
                                      Guesses(guesses::kHastyElections)));
 }
 
-// The digest keeps 64 rounds. So its oldest term has lost the round of n0, who refuses the others.
+// The recent history keeps 64 rounds. So its oldest term has lost the round of n0, who refuses the others.
 TEST_F(Elections, AVoteInAForgottenRoundIsNotDenied) {
   for (int term = 1; term <= 30; ++term) {
     Wait(400);
@@ -244,14 +244,14 @@ TEST_F(Elections, AVoteInAForgottenRoundIsNotDenied) {
 TEST_F(Elections, StartClaimsATermWithoutAnElection) {
   Stand(0, 1, true);
   Beat({}, {}, 1);
-  digest_.Started(0, {.is_leader = true, .index = 1, .term = 2}, now_);
+  recent_.Started(0, {.is_leader = true, .index = 1, .term = 2}, now_);
   EXPECT_THAT(Told(raft_rules::kMajorityVote), HasSubstr("answers Start() as leader"));
 }
 
 TEST_F(Elections, ARestartedServerLeadsItsOldTermAgain) {
   Stand(0, 1, true);
   Beat({}, {}, 1);
-  digest_.Booted(0, 0, now_);
+  recent_.Booted(0, 0, now_);
   EXPECT_THAT(Told(raft_rules::kLogMatching, 0), testing::Not(HasSubstr("constructor")));
   Stand(0, 1, true);
   Beat({}, {}, 1);

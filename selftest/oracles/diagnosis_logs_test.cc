@@ -51,12 +51,12 @@ TEST_F(Logs, ASilentServerIsNoLeader) {
 TEST_F(Logs, ALeaderRefusesCommands) {
   CommitOnAll();
   for (int beat = 0; beat < kBeats; ++beat) {
-    digest_.Started(0, {}, now_);
+    recent_.Started(0, {}, now_);
     Beat(calm_, calm_, 1);
   }
   EXPECT_THAT(Told(), Guesses(guesses::kWrongStart));
-  digest_.Transferred(0, {.successor = 1, .term = 1, .at = 0, .has_begun = true});
-  digest_.Transferred(0, {.successor = 2, .term = 2, .at = now_, .has_begun = false});
+  recent_.Transferred(0, {.successor = 1, .term = 1, .at = 0, .has_begun = true});
+  recent_.Transferred(0, {.successor = 2, .term = 2, .at = now_, .has_begun = false});
   EXPECT_THAT(Told(), Guesses(guesses::kEndlessTransfer));
 }
 
@@ -73,7 +73,7 @@ TEST_F(Logs, AFollowerGetsNoEntriesOrNoSnapshot) {
   CommitWithoutN2();
   Beat(calm_, {});
   EXPECT_THAT(Told(), Guesses(guesses::kNoEntries));
-  digest_.Compacted(0, 4);
+  recent_.Compacted(0, 4);
   EXPECT_THAT(Told(), Guesses(guesses::kNoSnapshotSent));
   Install(2, 4, labrpc::Call::State::kRequestSent);
   Beat(calm_, {}, 100);
@@ -133,7 +133,7 @@ TEST_F(Logs, ASnapshotDoesNotHelp) {
 
 TEST_F(Logs, AFollowerLosesItsLogAtBoot) {
   CommitOnAll();
-  digest_.Booted(2, 5, now_);
+  recent_.Booted(2, 5, now_);
   Install(2, 5);
   Beat(calm_, {.previous = 5, .reply = {.term = 1}});
   EXPECT_THAT(Told(), AllOf(HasSubstr("n2 restarted at"), Guesses(guesses::kLostState)));
@@ -141,7 +141,7 @@ TEST_F(Logs, AFollowerLosesItsLogAtBoot) {
 
 TEST_F(Logs, ARestartMattersOnlyUntilTheServerHasItsLogAgain) {
   CommitOnAll();
-  digest_.Booted(2, 0, now_);
+  recent_.Booted(2, 0, now_);
   EXPECT_THAT(Told(raft_rules::kKeepEntries, 2), HasSubstr("n2 restarted at"));
   EXPECT_THAT(Told(raft_rules::kKeepEntries, 1), testing::Not(HasSubstr("restart")));
   Append(2, calm_);
@@ -150,14 +150,14 @@ TEST_F(Logs, ARestartMattersOnlyUntilTheServerHasItsLogAgain) {
 
 TEST_F(Logs, AVoterThatLostItsLogElectsAnIncompleteLeader) {
   CommitWithoutN2();
-  digest_.Booted(1, 0, now_);
+  recent_.Booted(1, 0, now_);
   Stand(2, 2, true);
   EXPECT_THAT(Told(raft_rules::kLeaderCompleteness, 2), Guesses(guesses::kLostState));
 }
 
 TEST_F(Logs, AWrongSnapshotComesFromARestartedLeader) {
   CommitWithoutN2();
-  digest_.Booted(0, 4, now_);
+  recent_.Booted(0, 4, now_);
   Apply({0}, 6);
   Install(2, 4);
   EXPECT_THAT(Told(raft_rules::kSnapshotContent, 2), HasSubstr("n0 restarted at"));
@@ -165,19 +165,19 @@ TEST_F(Logs, AWrongSnapshotComesFromARestartedLeader) {
 
 TEST_F(Logs, TheIndexOfAServiceSnapshotIsUnknown) {
   CommitOnAll();
-  digest_.Booted(2, 0, now_, /*has_snapshot=*/true);
+  recent_.Booted(2, 0, now_, /*has_snapshot=*/true);
   EXPECT_THAT(HealthOf(failure_state()).summary, HasSubstr("5 on n1, unknown on n2"));
 }
 
 TEST_F(Logs, AFollowerRefusesAnIndexInsideItsSnapshot) {
   CommitOnAll();
-  digest_.Compacted(2, 4);
+  recent_.Compacted(2, 4);
   Beat(calm_, {.reply = {.term = 1}});
   EXPECT_THAT(Told(raft_rules::kNextIndex), HasSubstr("which its snapshot covers"));
 }
 
 TEST_F(Logs, AnEntryOutOfOrderShowsTheDeliveryBeforeIt) {
-  digest_.Applied(0, {.kind = raft::ApplyMsg::Kind::kSnapshot, .index = 9}, now_, /*act=*/7);
+  recent_.Applied(0, {.kind = raft::ApplyMsg::Kind::kSnapshot, .index = 9}, now_, /*act=*/7);
   const Diagnosis found = DiagnosisOf(failure_state(), sim::FailureOf(raft_rules::kApplyOrder), 0)
                               .value_or(Diagnosis());
   EXPECT_THAT(found.seen, testing::ElementsAre(HasSubstr("a snapshot through index 9")));
@@ -204,7 +204,7 @@ TEST_F(Logs, NoCommitAndNoApply) {
 
 TEST_F(Logs, EachStepOfATransfer) {
   CommitOnAll();
-  digest_.Transferred(0, {.successor = 1, .term = 1, .at = now_, .has_begun = true});
+  recent_.Transferred(0, {.successor = 1, .term = 1, .at = now_, .has_begun = true});
   EXPECT_THAT(Told(raft_rules::kTransfer), Guesses(guesses::kStuckTransfer));
   Call(0, 1, Rpc::kTimeoutNow, raft::TimeoutNowArgs{1, 0}, raft::TimeoutNowReply{1});
   EXPECT_THAT(Told(raft_rules::kTransfer), Guesses(guesses::kIdleSuccessor));
@@ -216,7 +216,7 @@ TEST_F(Logs, EachStepOfAChange) {
   members_ = raft::Members{.voters = {0, 1, 2}};
   CommitOnAll();
   for (int beat = 0; beat < kBeats; ++beat) {
-    digest_.Changed(0, {.is_leader = true}, now_);
+    recent_.Changed(0, {.is_leader = true}, now_);
     Beat(calm_, calm_, 1);
   }
   EXPECT_THAT(Told(raft_rules::kChangeEnds), Guesses(guesses::kWrongChange));
@@ -243,7 +243,7 @@ TEST_F(Logs, HostileNumbersDoNoHarm) {
 }
 
 TEST_F(Logs, DoesNotBlameTheOnlyServerOfAService) {
-  digest_.Applied(0, {.index = 1, .term = 1}, now_);
+  recent_.Applied(0, {.index = 1, .term = 1}, now_);
   FailureState alone = failure_state();
   alone.servers.count = 1;
   alone.has_service = true;
@@ -265,7 +265,7 @@ TEST_F(Logs, TheLeaderDoesNotCountItself) {
 TEST_F(Logs, AFollowerThatNeedsASnapshotGetsNothing) {
   CommitWithoutN2();
   Append(2, {.previous = 5, .reply = {.term = 1}});
-  digest_.Compacted(0, 5);
+  recent_.Compacted(0, 5);
   for (int beat = 0; beat < kBeats; ++beat) {
     Wait(100);
     Append(1, {.previous = 5, .commit = 5});
@@ -296,7 +296,7 @@ TEST_F(Logs, ATermAtIndexZeroIsTheMistakeOfTheSender) {
 TEST_F(Logs, ARestartWithoutItsSnapshotSuspectsTheSave) {
   CommitWithoutN2();
   Install(2, 4, labrpc::Call::State::kHandling);
-  digest_.Booted(2, 0, now_);
+  recent_.Booted(2, 0, now_);
   Install(2, 4);
   EXPECT_THAT(Told(raft_rules::kApplyOrder, 2),
               AllOf(HasSubstr("restarted without one"), Guesses(guesses::kSplitSave)));

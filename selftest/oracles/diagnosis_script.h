@@ -35,7 +35,7 @@ class Script : public ::testing::Test {
   static constexpr int kBeats = 40;
 
   Script() {
-    for (NodeId node = 0; node < kServers.count; ++node) digest_.Booted(node, 0, now_);
+    for (NodeId node = 0; node < kServers.count; ++node) recent_.Booted(node, 0, now_);
   }
 
   void Wait(int millis) { now_ += millis * kMilli; }
@@ -53,7 +53,7 @@ class Script : public ::testing::Test {
     for (int state = 0; state <= static_cast<int>(last); ++state) {
       now_ += kMilli / 10;
       call.state = static_cast<labrpc::Call::State>(state);
-      digest_.Moved(call, reader_, now_, ++traced_outputs_);
+      recent_.Moved(call, reader_, now_, ++traced_outputs_);
     }
   }
 
@@ -102,10 +102,10 @@ class Script : public ::testing::Test {
          raft::InstallSnapshotReply{1}, last);
   }
   void Take(int64_t index) {
-    digest_.Started(0, {.is_leader = true, .index = index, .term = 1}, now_);
+    recent_.Started(0, {.is_leader = true, .index = index, .term = 1}, now_);
   }
   void Apply(const std::vector<NodeId>& nodes, int64_t index) {
-    for (const NodeId node : nodes) digest_.Applied(node, {.index = index}, now_);
+    for (const NodeId node : nodes) recent_.Applied(node, {.index = index}, now_);
   }
   // n0 and n1 store and apply five entries. n2 gets none.
   void CommitWithoutN2() {
@@ -116,7 +116,7 @@ class Script : public ::testing::Test {
   }
 
   FailureState failure_state() const {
-    return {.digest = digest_,
+    return {.recent = recent_,
             .servers = kServers,
             .now = now_,
             .steady = steady_,
@@ -134,7 +134,7 @@ class Script : public ::testing::Test {
 
   sim::World world_{{}};
   MessageReader reader_{world_};
-  Digest digest_{kServers, /*steady=*/true};
+  RecentHistory recent_{kServers, /*steady=*/true};
   Nanos now_ = 0;
   uint64_t calls_ = 0;
   int64_t traced_outputs_ = 0;

@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // All that the judge sees of a run whose variables are recorded. diagnosis/wrong_write.h compares the variables with it.
-// Unlike the digest, this list is whole. It stays empty in all other runs.
+// Unlike the recent history, this list is whole. It stays empty in all other runs.
 
 #ifndef RAFTLAB_TESTS_ORACLES_RUN_EVENTS_H_
 #define RAFTLAB_TESTS_ORACLES_RUN_EVENTS_H_

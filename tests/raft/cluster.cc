@@ -17,8 +17,8 @@
 #include "tests/harness/call_label.h"
 #include "tests/harness/seed_variants.h"
 #include "tests/oracles/added_fields.h"
-#include "tests/oracles/diagnosis/digest.h"
 #include "tests/oracles/diagnosis/inspector.h"
+#include "tests/oracles/diagnosis/recent_history.h"
 #include "tests/oracles/guesses.h"
 #include "tests/oracles/rules.h"
 #include "tests/oracles/situations/watch.h"
@@ -75,7 +75,7 @@ void KeepRaftInBackground(sim::World& world) {
 }  // namespace
 
 void Cluster::Begin() {
-  digest_ = std::make_unique<diagnosis::Digest>(servers_, options_.steady);
+  recent_ = std::make_unique<diagnosis::RecentHistory>(servers_, options_.steady);
   situations_ = std::make_unique<SituationWatch>(servers_, options_.steady, options_.founders);
   if (runs_raft()) {
     g_label_of_call = LabelOfRaftCall;
@@ -127,7 +127,7 @@ void Cluster::AwaitProgressOfMajority() {
 
 void Cluster::ResetOracles() {
   compactions_.StartOver();
-  MakeAnew(*digest_, servers_, options_.steady);
+  MakeAnew(*recent_, servers_, options_.steady);
   MakeAnew(*situations_, servers_, options_.steady, options_.founders);
   MakeAnew(messages_, world(), servers_, options_.steady, options_.founders);
   MakeAnew(applies_, world(), servers_, options_.service_config.has_value());
@@ -151,7 +151,7 @@ void Cluster::HandleMessage(const labrpc::Call& call) {
   installs_ += IsRequest(call, kInstallSnapshot);
   if (IsRequest(call, kAppendEntries)) has_sent_heartbeat_ = true;
   if (messages_.other_rules() == nullptr) {
-    digest_->Moved(call, messages_.reader(), world().now(), world().traced_outputs().current());
+    recent_->Moved(call, messages_.reader(), world().now(), world().traced_outputs().current());
     if (!options_.service_config.has_value()) situations_->Moved(call, messages_.reader());
   }
   if (!runs_raft() || options_.service_states) calls_.Observe(call);
@@ -189,7 +189,7 @@ void Cluster::HandleApplied(int server, const std::string& bytes) {
   const NodeId node = NodeOf(server);
   if (!applies_.Applied(node, *msg)) return;
   messages_.Applied(node, *msg);
-  digest_->Applied(node, *msg, world().now(), world().traced_outputs().current());
+  recent_->Applied(node, *msg, world().now(), world().traced_outputs().current());
   situations_->Applied(node, *msg);
   if (options_.service_config.has_value()) return messages_.Offered(node, msg->index);
   if (msg->kind != raft::ApplyMsg::Kind::kSnapshot) last_entries_[Index(server)] = msg->index;
@@ -208,7 +208,7 @@ void Cluster::HandleApplied(int server, const std::string& bytes) {
     world().At(world().now() + static_cast<sim::Nanos>(chance().Choose(800, "still")) * 1'000'000,
                [this, server] { Resume(server); });
   }
-  digest_->Compacted(node, msg->index);
+  recent_->Compacted(node, msg->index);
   situations_->Compacted(node, msg->index);
   messages_.Compacted(node, msg->index, msg->term);
   const auto make_snapshot = [this, node, index = msg->index] {
@@ -225,9 +225,9 @@ void Cluster::OfferSnapshot(int server, int64_t age) {
   const int64_t index = last_entries_[Index(server)] - age;
   if (!up(server) || index < 1) return;
   messages_.Offered(node, index);
-  if (index > (*digest_)[node].compacted)
+  if (index > (*recent_)[node].compacted)
     messages_.Compacted(node, index, applies_.At(node, index)->term);
-  digest_->Compacted(node, index);
+  recent_->Compacted(node, index);
   situations_->Compacted(node, index);
   sim::Log(sim::Topic::kTest, "the service of %s calls Snapshot(%d)", NameOf(server), index);
   network().Tell(
@@ -261,13 +261,13 @@ void Cluster::Boot(int server) {
   if (options_.service_config.has_value()) {
     const bool has_snapshot = !world().disk(node).snapshot.empty();
     has_snapshot ? applies_.BootedFromOwnSnapshot(node) : applies_.Booted(node, 0);
-    digest_->Booted(node, 0, world().now(), has_snapshot);
+    recent_->Booted(node, 0, world().now(), has_snapshot);
     if (options_.service_event) options_.service_event(server, "boot", "");
     world().Boot(node, size(), *options_.service_config);
     return messages_.Booted(node);
   }
   applies_.Booted(node, CheckSnapshotOnDisk(server));
-  digest_->Booted(node, applies_.last_applied(node), world().now());
+  recent_->Booted(node, applies_.last_applied(node), world().now());
   situations_->Booted(node);
   raft::ServerConfig config{
       .snapshot_interval = SnapshotInterval(server),
@@ -301,7 +301,7 @@ std::optional<raft::StartReply> Cluster::Start(int server, const std::string& co
                                                   reply->term, reply->index)
                                 : absl::StrFormat("%s refused, not the leader", Shown(command));
       });
-  digest_->Started(NodeOf(server), *reply, world().now());
+  recent_->Started(NodeOf(server), *reply, world().now());
   situations_->Started(NodeOf(server), *reply);
   if (reply->is_leader) {
     ++starts_;
@@ -324,11 +324,11 @@ bool Cluster::Transfer(int server, int successor) {
   sim::Log(sim::Topic::kTest, "ask %s to hand over to %s", NameOf(server), NameOf(successor));
   messages_.AskedToTransfer(NodeOf(server));
   diagnosis::Transfer transfer{
-      .successor = NodeOf(successor), .term = (*digest_)[NodeOf(server)].term, .at = world().now()};
+      .successor = NodeOf(successor), .term = (*recent_)[NodeOf(server)].term, .at = world().now()};
   const auto reply = Ask<raft::TransferReply>(server, "TransferLeadership",
                                               raft::TransferArgs{.successor = successor});
   transfer.has_begun = reply.has_value() && reply->has_begun;
-  digest_->Transferred(NodeOf(server), transfer);
+  recent_->Transferred(NodeOf(server), transfer);
   return transfer.has_begun;
 }
 
@@ -363,7 +363,7 @@ std::optional<raft::StartReply> Cluster::AskForChange(int server, const std::str
   if (!reply.ok())
     FailForBytes(server, absl::StrCat("its reply to ", method, "()"), reply.status());
   const sim::FailureContext context(Context());
-  digest_->Changed(NodeOf(server), *reply, world().now());
+  recent_->Changed(NodeOf(server), *reply, world().now());
   situations_->Changed(NodeOf(server), *reply);
   messages_.AnsweredChange(NodeOf(server), *reply, asked);
   if (reply->is_leader) applies_.Placed(NodeOf(server), reply->index, reply->term, std::nullopt);
@@ -410,7 +410,7 @@ std::optional<raft::GetStateReply> Cluster::AskState(int server) {
                                    "has seen, increases monotonically)."});
   }
   if (reply->is_leader) CheckTermAlone(reply->term);
-  digest_->Says(NodeOf(server), reply->term, reply->is_leader, world().now());
+  recent_->Says(NodeOf(server), reply->term, reply->is_leader, world().now());
   situations_->Says(NodeOf(server), reply->term, reply->is_leader);
   messages_.Says(NodeOf(server), reply->term, reply->is_leader);
   int64_t& newest = newest_term_[Index(server)];

@@ -43,7 +43,7 @@
 namespace tests {
 
 namespace diagnosis {
-class Digest;
+class RecentHistory;
 struct FailureState;
 }  // namespace diagnosis
 class SituationWatch;
@@ -320,7 +320,7 @@ class Cluster : public BasicCluster {
   int64_t commands_made_ = 0;
   int next_to_ask_ = 0;
   std::vector<Spared> spared_ = std::vector<Spared>(Index(size()));
-  std::unique_ptr<diagnosis::Digest> digest_;
+  std::unique_ptr<diagnosis::RecentHistory> recent_;
   CallJournal calls_{world()};  // only of other protocols than Raft
   std::unique_ptr<SituationWatch> situations_;
   const sim::Diagnoser diagnoser_{std::bind_front(&Cluster::Diagnose, this)};

@@ -41,18 +41,18 @@ std::string CellsOf(const Standing& standing, int servers, int64_t applied, bool
                    knows_commit ? absl::StrCat(*standing.most_commit) : "-");
 }
 
-// The oracles know the state that a server should have. The digest has the server's own last word.
-Standing AsLastShown(Standing standing, const diagnosis::Digest& digest, sim::NodeId node,
+// The oracles know the state that a server should have. The recent history has the server's own last word.
+Standing AsLastShown(Standing standing, const diagnosis::RecentHistory& recent, sim::NodeId node,
                      sim::Nanos now) {
-  const diagnosis::Life& life = digest[node];
-  const diagnosis::LastMessage& traced = digest.last_message();
+  const diagnosis::Life& life = recent[node];
+  const diagnosis::LastMessage& traced = recent.last_message();
   const bool is_replying = traced.is_reply && traced.node == node && traced.at == now;
   if (is_replying && life.unread == diagnosis::kNotYet && life.term > 0) standing.term = life.term;
-  const auto stood = std::ranges::find_if(digest.rounds(), [&](const diagnosis::Round& round) {
+  const auto stood = std::ranges::find_if(recent.rounds(), [&](const diagnosis::Round& round) {
     return round.candidate == node && round.term == standing.term &&
            round.rpc != diagnosis::Rpc::kPreVote && round.began >= life.booted;
   });
-  const bool has_stood = stood != digest.rounds().end();
+  const bool has_stood = stood != recent.rounds().end();
   if (has_stood && std::max(life.heard.term, life.office.term) < standing.term) {
     standing.role = "candidate";
     standing.vote = node;
@@ -87,7 +87,7 @@ diagnosis::Found FindBusiestCaller(const labrpc::Network& network, int nodes) {
 
 diagnosis::FailureState Cluster::FailureStateNow() const {
   return {
-      .digest = *digest_,
+      .recent = *recent_,
       .servers = servers_,
       .now = world().now(),
       .calm_since = calm_since(),
@@ -118,11 +118,11 @@ std::vector<std::string> Cluster::DescribeServers() const {
       continue;
     }
     Standing standing = standing_of(server);
-    if (digest_ != nullptr) {
-      standing = AsLastShown(standing, *digest_, NodeOf(server), world().now());
+    if (recent_ != nullptr) {
+      standing = AsLastShown(standing, *recent_, NodeOf(server), world().now());
     }
     const int64_t applied = applies_.last_applied(NodeOf(server));
-    const diagnosis::Life* const life = digest_ != nullptr ? &(*digest_)[NodeOf(server)] : nullptr;
+    const diagnosis::Life* const life = recent_ != nullptr ? &(*recent_)[NodeOf(server)] : nullptr;
     const bool is_term_known = life != nullptr && life->has_shown_term;
     // A server may have been a candidate all along, without sending anything.
     if (life != nullptr && !is_term_known && standing.term == 0 && !has_ballots)
@@ -179,7 +179,7 @@ void Cluster::AddFacts(bool is_late, sim::Diagnosis* diagnosis) const {
 std::optional<sim::Diagnosis> Cluster::Diagnose(const sim::Failure& failure,
                                                 std::optional<sim::NodeId> in_step) const {
   const bool is_of_another = !failure.context.empty() && failure.context != Context();
-  if (digest_ == nullptr || is_of_another) return std::nullopt;
+  if (recent_ == nullptr || is_of_another) return std::nullopt;
   if (const OtherRules* const other = messages_.other_rules();
       other != nullptr || options_.service_states) {
     sim::Diagnosis found;

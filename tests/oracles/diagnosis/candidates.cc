@@ -27,30 +27,30 @@ Nanos LastRequestOf(const Round& round) {
 
 // The last moment at which the server had a reason to restart its election timer.
 Nanos LastReasonToWait(const FailureState& failure_state, NodeId node) {
-  const Life& life = failure_state.digest[node];
+  const Life& life = failure_state.recent[node];
   Nanos last = std::max({life.booted, life.heard.at, life.office.last_call, life.own_call,
-                         life.unread, life.granted, failure_state.digest.rounds_since()});
-  for (const Round& round : failure_state.digest.rounds()) {
+                         life.unread, life.granted, failure_state.recent.rounds_since()});
+  for (const Round& round : failure_state.recent.rounds()) {
     if (round.candidate == node) last = std::max(last, LastRequestOf(round));
   }
   return last;
 }
 
 bool IsCandidate(const FailureState& failure_state, NodeId node) {
-  return std::ranges::any_of(failure_state.digest.rounds(), [&](const Round& round) {
+  return std::ranges::any_of(failure_state.recent.rounds(), [&](const Round& round) {
     return round.candidate == node && round.rpc != Rpc::kPreVote && round.led == kNotYet &&
-           round.term == failure_state.digest[node].term;
+           round.term == failure_state.recent[node].term;
   });
 }
 
 // A candidate that asks for votes in the same term for ever.
 Found FindEndlessElection(const FailureState& failure_state) {
-  for (const Round& round : failure_state.digest.rounds()) {
+  for (const Round& round : failure_state.recent.rounds()) {
     const Nanos last = LastRequestOf(round);
     if (round.led != kNotYet || last - round.began < kLongOverdue ||
         failure_state.now - last > kOverdue)
       continue;
-    if (failure_state.digest[round.candidate].term > round.term) continue;
+    if (failure_state.recent[round.candidate].term > round.term) continue;
     return Diagnosis{
         .seen = {StrFormat(
             "n%d kept asking for votes in term %d from %s to %s, without starting a newer term.",
@@ -62,15 +62,15 @@ Found FindEndlessElection(const FailureState& failure_state) {
 }
 
 bool IsAsked(const FailureState& failure_state, NodeId node) {
-  return std::ranges::any_of(failure_state.digest.rounds(), [&](const Round& round) {
+  return std::ranges::any_of(failure_state.recent.rounds(), [&](const Round& round) {
     const auto asked = round.asked.find(node);
     return asked != round.asked.end() && asked->second.arrived > failure_state.now - kOverdue;
   });
 }
 
 void AddPastOfSleeper(const FailureState& failure_state, NodeId node, Diagnosis* found) {
-  const Life& life = failure_state.digest[node];
-  if (!failure_state.digest.has_seen_call() && failure_state.IsMajority({node})) {
+  const Life& life = failure_state.recent[node];
+  if (!failure_state.recent.has_seen_call() && failure_state.IsMajority({node})) {
     found->seen = {
         life.has_shown_term
             ? StrFormat("n%d is a majority by itself, and last reported term %d.", node, life.term)
@@ -79,15 +79,15 @@ void AddPastOfSleeper(const FailureState& failure_state, NodeId node, Diagnosis*
                   node)};
     const bool has_not_stood = life.has_shown_term && life.term == 0;
     if (!has_not_stood) found->step = guesses::kOwnVoteIsEnough.Text();
-  } else if (!failure_state.digest.has_seen_call() && life.term == 0) {
+  } else if (!failure_state.recent.has_seen_call() && life.term == 0) {
     const bool are_terms_zero = std::ranges::all_of(failure_state.Running(), [&](NodeId other) {
-      return failure_state.digest[other].has_shown_term && failure_state.digest[other].term == 0;
+      return failure_state.recent[other].has_shown_term && failure_state.recent[other].term == 0;
     });
     found->seen = {are_terms_zero ? "No server has sent any message, and all terms are 0."
                                   : "No server has sent any message."};
     if (failure_state.steady || failure_state.has_service || life.booted > 0) return;
     found->step = guesses::kNothingYet.Text();
-  } else if (!failure_state.digest.has_seen_call()) {
+  } else if (!failure_state.recent.has_seen_call()) {
     found->seen = {
         StrFormat("No server has sent any message, but n%d has reached term %d.", node, life.term)};
     found->step = guesses::kUnaskedVoter.Text();

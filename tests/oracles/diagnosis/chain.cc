@@ -24,7 +24,7 @@ bool IsAmong(const sim::Rule* rule, std::initializer_list<const sim::Rule*> some
 // True if several leaders have come and gone since the last fault.
 bool IsRestless(const FailureState& failure_state) {
   constexpr int kManyLeaders = 4;
-  return std::ranges::count_if(failure_state.digest.rounds(), [&](const Round& round) {
+  return std::ranges::count_if(failure_state.recent.rounds(), [&](const Round& round) {
            return round.rpc == Rpc::kVote && round.led > failure_state.calm_since &&
                   failure_state.now - round.led < 3 * kLongOverdue;
          }) >= kManyLeaders;
@@ -66,7 +66,7 @@ std::string DescribeLeadership(const RaftHealth& health) {
 std::string SummaryOf(const FailureState& failure_state, const RaftHealth& health) {
   std::vector<std::string> applied;
   for (const NodeId node : failure_state.Running()) {
-    const Life& life = failure_state.digest[node];
+    const Life& life = failure_state.recent[node];
     applied.push_back(life.is_applied_known() ? StrFormat("%d on n%d", life.applied.value(), node)
                                               : StrFormat("unknown on n%d", node));
   }
@@ -79,7 +79,7 @@ std::string SummaryOf(const FailureState& failure_state, const RaftHealth& healt
 }
 
 Found FindLeaderWithoutHeartbeats(const FailureState& failure_state) {
-  for (const Round& round : Backwards(failure_state.digest.rounds())) {
+  for (const Round& round : Backwards(failure_state.recent.rounds())) {
     if (round.claimed == kNotYet || round.began <= failure_state.calm_since) continue;
     return FindUncountedVotes(failure_state, round);
   }
@@ -90,7 +90,7 @@ Found FindLeaderWithoutHeartbeats(const FailureState& failure_state) {
 Found FindForgottenPeer(const FailureState& failure_state) {
   const std::optional<NodeId> leader = failure_state.Leader();
   if (!leader.has_value()) return std::nullopt;
-  const Office& office = failure_state.digest[*leader].office;
+  const Office& office = failure_state.recent[*leader].office;
   for (const NodeId peer : failure_state.PeersOf(*leader)) {
     if (office.lanes.empty() || office.lanes.contains(peer)) continue;
     return Diagnosis{.seen = {StrFormat(
@@ -106,7 +106,7 @@ Found FindForgottenPeer(const FailureState& failure_state) {
 Found FindSlowFollower(const FailureState& failure_state) {
   const std::optional<NodeId> leader = failure_state.Leader();
   if (!leader.has_value()) return std::nullopt;
-  const Office& office = failure_state.digest[*leader].office;
+  const Office& office = failure_state.recent[*leader].office;
   const auto is_short = [](const SeenCall& call) {
     return call.rpc == Rpc::kAppend && call.through < call.log_end &&
            (call.reply.yes || call.replied == kNotYet);
@@ -178,7 +178,7 @@ Found FindCause(const FailureState& failure_state, const sim::Failure& failure,
 Found FindSilentHandler(const FailureState& failure_state) {
   for (const NodeId node : failure_state.Running()) {
     for (size_t rpc = 0; rpc < kRpcs; ++rpc) {
-      const Streak& waiting = failure_state.digest[node].unanswered[rpc];
+      const Streak& waiting = failure_state.recent[node].unanswered[rpc];
       if (waiting.times == 0 || waiting.first <= failure_state.calm_since ||
           failure_state.now - waiting.first < kLongOverdue)
         continue;
@@ -196,7 +196,7 @@ Found FindSilentHandler(const FailureState& failure_state) {
 RaftHealth HealthOf(const FailureState& failure_state) {
   RaftHealth health{.leader = failure_state.Leader(), .committed = failure_state.LastApplied()};
   for (NodeId node = failure_state.servers.first; node < failure_state.servers.end(); ++node) {
-    const Life& life = failure_state.digest[node];
+    const Life& life = failure_state.recent[node];
     health.has_majority = health.has_majority || failure_state.ReachesMajority(node);
     health.term = std::max(health.term, life.term);
     health.committed = std::max(health.committed, life.office.commit.value());
@@ -212,7 +212,7 @@ RaftHealth HealthOf(const FailureState& failure_state) {
     return health;
   }
   if (health.leader.has_value()) {
-    const Life& life = failure_state.digest[*health.leader];
+    const Life& life = failure_state.recent[*health.leader];
     health.term = life.term;
     health.has_committed_in_term = life.office.term == life.term && life.office.first_own > 0 &&
                                    health.committed >= life.office.first_own;

@@ -16,12 +16,12 @@ using absl::StrFormat;
 // The successor has received TimeoutNow.
 Found ExplainSuccessor(const FailureState& failure_state, const SeenCall& order) {
   const NodeId successor = order.to;
-  const auto& rounds = failure_state.digest.rounds();
+  const auto& rounds = failure_state.recent.rounds();
   const auto round = std::ranges::find_if(rounds, [&](const Round& one) {
     return one.candidate == successor && one.term > order.term && one.rpc == Rpc::kVoteNow;
   });
   if (round == rounds.end()) {
-    if (failure_state.digest.rounds_since() > order.arrived) return std::nullopt;
+    if (failure_state.recent.rounds_since() > order.arrived) return std::nullopt;
     return Diagnosis{
         .seen = {StrFormat("n%d got a TimeoutNow, but sent no RequestVoteNow.", successor)},
         .step = guesses::kIdleSuccessor.Text(),
@@ -43,7 +43,7 @@ Found ExplainSuccessor(const FailureState& failure_state, const SeenCall& order)
 
 Found ExplainTransfer(const FailureState& failure_state, NodeId leader, const Transfer& transfer) {
   const NodeId successor = transfer.successor;
-  const Office& office = failure_state.digest[leader].office;
+  const Office& office = failure_state.recent[leader].office;
   const auto lane = office.lanes.find(successor);
   if (office.term != transfer.term || lane == office.lanes.end()) return std::nullopt;
   if (!transfer.has_begun) {
@@ -67,7 +67,7 @@ Found ExplainTransfer(const FailureState& failure_state, NodeId leader, const Tr
 Found FindOpenChange(const FailureState& failure_state, NodeId leader,
                      const raft::Members& latest) {
   const bool is_committed = latest == failure_state.members;
-  if (!is_committed && failure_state.digest[leader].office.first_own != 0) return std::nullopt;
+  if (!is_committed && failure_state.recent[leader].office.first_own != 0) return std::nullopt;
   return Diagnosis{
       .seen = {StrFormat(
           "The entry with the members %s is %s, and the leader n%d has sent no entry %s.",
@@ -83,22 +83,22 @@ Found FindBlockedTransfer(const FailureState& failure_state) {
   std::optional<NodeId> leader;
   Nanos newest = kNotYet;
   for (const NodeId node : failure_state.Running()) {
-    const std::optional<Transfer>& transfer = failure_state.digest[node].transfer;
+    const std::optional<Transfer>& transfer = failure_state.recent[node].transfer;
     if (!transfer.has_value() || transfer->at <= newest) continue;
     leader = node;
     newest = transfer->at;
   }
   if (!leader.has_value()) return std::nullopt;
   return ExplainTransfer(failure_state, *leader,
-                         failure_state.digest[*leader].transfer.value_or(Transfer()));
+                         failure_state.recent[*leader].transfer.value_or(Transfer()));
 }
 
 Found FindBlockedChange(const FailureState& failure_state) {
   const std::optional<NodeId> leader = failure_state.Leader();
   const std::optional<raft::Members> latest = failure_state.LatestMembers();
   if (!leader.has_value() || !latest.has_value()) return std::nullopt;
-  const Life& life = failure_state.digest[*leader];
-  const auto& sent = failure_state.digest.members();
+  const Life& life = failure_state.recent[*leader];
+  const auto& sent = failure_state.recent.members();
   if (!sent.empty() && sent.rbegin()->first <= life.applied.value() &&
       sent.rbegin()->second != failure_state.members &&
       sent.rbegin()->first >= life.office.first_own && life.office.first_own > 0) {

@@ -19,7 +19,7 @@ struct Stored {
 };
 
 Stored LastOnMajority(const FailureState& failure_state, NodeId leader) {
-  const Office& office = failure_state.digest[leader].office;
+  const Office& office = failure_state.recent[leader].office;
   const Nanos then = failure_state.now - kOverdue;
   if (failure_state.IsMajority({leader}) && office.first_own > 0)
     return {office.log_end.Before(then), {}};
@@ -42,7 +42,7 @@ std::string WayToService(const FailureState& failure_state, NodeId node,
                          const sim::Guess& of_setter) {
   if (failure_state.has_service) return guesses::kServiceStopsReceiving.Text();
   const bool others_apply = std::ranges::any_of(failure_state.Running(), [&](NodeId other) {
-    return failure_state.digest[other].applied.value() > failure_state.digest[node].applied.value();
+    return failure_state.recent[other].applied.value() > failure_state.recent[node].applied.value();
   });
   return (others_apply ? of_setter : guesses::kIdleApplier).Text();
 }
@@ -50,7 +50,7 @@ std::string WayToService(const FailureState& failure_state, NodeId node,
 }  // namespace
 
 Found FindBlockedCommit(const FailureState& failure_state, NodeId leader) {
-  const Life& life = failure_state.digest[leader];
+  const Life& life = failure_state.recent[leader];
   const Office& office = life.office;
   if (office.term != life.term || failure_state.CalmFor(office.since) < kOverdue)
     return std::nullopt;
@@ -100,7 +100,7 @@ Found FindBlockedCommit(const FailureState& failure_state, NodeId leader) {
 }
 
 Found FindBlockedApply(const FailureState& failure_state, NodeId node) {
-  const Life& life = failure_state.digest[node];
+  const Life& life = failure_state.recent[node];
   const int64_t applied = life.applied.value();
   if (failure_state.CalmFor(life.applied.at()) < kOverdue) return std::nullopt;
   // The judge cannot read the snapshot that a service boots from.

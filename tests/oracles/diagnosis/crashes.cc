@@ -26,7 +26,7 @@ const SeenCall* UnusedRejectionOf(const Life& life) {
 }  // namespace
 
 Found StepBeforeStop(const FailureState& failure_state, NodeId node) {
-  const Life& life = failure_state.digest[node];
+  const Life& life = failure_state.recent[node];
   Diagnosis found{.servers = {node}};
   if (const int64_t snapshot = std::max(life.compacted, life.installed.value()); snapshot > 0)
     found.seen = {StrFormat("n%d has a snapshot through index %d.", node, snapshot)};

@@ -19,10 +19,10 @@ Rounds RecentRounds(const FailureState& failure_state) {
   Nanos since = failure_state.calm_since;
   for (const NodeId node : failure_state.Running()) {
     if (failure_state.ReachesMajority(node))
-      since = std::max(since, failure_state.digest[node].office.last_call);
+      since = std::max(since, failure_state.recent[node].office.last_call);
   }
   Rounds rounds;
-  for (const Round& round : Backwards(failure_state.digest.rounds())) {
+  for (const Round& round : Backwards(failure_state.recent.rounds())) {
     if (round.began >= since && failure_state.ReachesMajority(round.candidate))
       rounds.push_back(&round);
   }
@@ -85,7 +85,7 @@ Found FindDeafCandidate(const FailureState& failure_state, const Rounds& rounds)
     for (const auto& [voter, call] : (*earlier)->asked) {
       const bool knew = call.returned != kNotYet && call.returned + kPrompt < next.began;
       if (!knew || call.returned - call.sent > kPrompt || call.reply.term < next.term) continue;
-      if (next.rpc == Rpc::kPreVote && next.term <= failure_state.digest[next.candidate].term) {
+      if (next.rpc == Rpc::kPreVote && next.term <= failure_state.recent[next.candidate].term) {
         return Diagnosis{
             .seen = {StrFormat("At %s, n%d sent PreVote for term %d, which it had already reached.",
                                At(next.began), next.candidate, next.term)},
@@ -117,7 +117,7 @@ Found FindUncountedRounds(const FailureState& failure_state, const Rounds& round
 bool SkipsEachOtherTerm(const FailureState& failure_state) {
   constexpr size_t kManyTerms = 3;
   std::set<int64_t> terms;
-  for (const Round& round : failure_state.digest.rounds()) {
+  for (const Round& round : failure_state.recent.rounds()) {
     if (round.rpc != Rpc::kPreVote) terms.insert(round.term);
   }
   return terms.size() >= kManyTerms &&
@@ -140,7 +140,7 @@ Found FindUncountedVotes(const FailureState& failure_state, const Round& round) 
     return std::nullopt;
   if (round.led != kNotYet) return std::nullopt;
   const bool is_pre_vote = round.rpc == Rpc::kPreVote;
-  for (const Round& other : failure_state.digest.rounds()) {
+  for (const Round& other : failure_state.recent.rounds()) {
     if (other.rpc == Rpc::kPreVote || other.began > won + kPrompt) continue;
     if (other.term > round.term || (is_pre_vote && other.term == round.term)) return std::nullopt;
   }

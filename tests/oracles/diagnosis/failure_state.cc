@@ -18,7 +18,7 @@ std::vector<raft::Members> MembersThatMayCount(const FailureState& failure_state
   std::vector<raft::Members> all = {failure_state.members.value_or(everyone)};
   if (!failure_state.members.has_value()) return all;
   const int64_t applied = failure_state.LastApplied();
-  for (const auto& [index, members] : failure_state.digest.members()) {
+  for (const auto& [index, members] : failure_state.recent.members()) {
     if (index > applied) all.push_back(members);
   }
   return all;
@@ -79,7 +79,7 @@ std::optional<raft::Members> FailureState::LatestMembers() const {
 int64_t FailureState::LastApplied() const {
   int64_t last = 0;
   for (NodeId node = servers.first; node < servers.end(); ++node) {
-    last = std::max(last, digest[node].applied.value());
+    last = std::max(last, recent[node].applied.value());
   }
   return last;
 }
@@ -87,13 +87,13 @@ int64_t FailureState::LastApplied() const {
 std::optional<NodeId> FailureState::Leader() const {
   std::optional<NodeId> leader;
   for (const NodeId node : Running()) {
-    const Life& life = digest[node];
+    const Life& life = recent[node];
     const bool has_office = life.office.term == life.term && life.office.since != kNotYet;
     const bool calls =
         has_office && life.office.last_call != kNotYet && now - life.office.last_call < kOverdue;
     const bool claims = life.claimed != kNotYet && now - life.claimed < kLongOverdue;
     if (!(calls || claims) || !ReachesMajority(node)) continue;
-    if (!leader.has_value() || life.term > digest[*leader].term) leader = node;
+    if (!leader.has_value() || life.term > recent[*leader].term) leader = node;
   }
   return leader;
 }

@@ -2,7 +2,7 @@
 //
 // A Raft cluster at the moment of a failure, and the searches for its first blocked step.
 //
-// Each search returns a diagnosis only if the digest shows that a step is overdue. It returns nothing
+// Each search returns a diagnosis only if the recent history shows that a step is overdue. It returns nothing
 // for a busy cluster, for messages that the test holds back, and for a design that it cannot read.
 // A diagnosis states one fact, which the screen shows, and marks the events behind it. It takes its
 // guess, if the fact allows one, from tests/oracles/guesses.h.
@@ -20,8 +20,8 @@
 
 #include "raft/members.h"
 #include "sim/failure.h"
-#include "tests/oracles/diagnosis/digest.h"
 #include "tests/oracles/diagnosis/health.h"
+#include "tests/oracles/diagnosis/recent_history.h"
 #include "tests/oracles/guesses.h"
 
 namespace tests::diagnosis {
@@ -38,7 +38,7 @@ inline constexpr Nanos kLongOverdue = 2900 * kMilli;
 inline constexpr Nanos kPrompt = 100 * kMilli;
 
 struct FailureState {
-  const Digest& digest;
+  const RecentHistory& recent;
   Servers servers;
   Nanos now = 0;
   Nanos calm_since = 0;  // the last fault began or ended then

@@ -16,18 +16,18 @@ using absl::StrFormat;
 Found FindOwnEntries(const FailureState& failure_state) {
   constexpr int64_t kManyEntries = 500;
   const int64_t applied = failure_state.LastApplied();
-  if (failure_state.has_service || applied - failure_state.digest.commands() < kManyEntries)
+  if (failure_state.has_service || applied - failure_state.recent.commands() < kManyEntries)
     return std::nullopt;
   return Diagnosis{
       .seen = {StrFormat("The log has %d entries, but leaders accepted only %d from the test.",
-                         applied, failure_state.digest.commands())}};
+                         applied, failure_state.recent.commands())}};
 }
 
 // A leader that goes on sending entries after the follower's yes.
 Found FindResentEntries(const FailureState& failure_state) {
   const std::optional<NodeId> leader = failure_state.Leader();
   if (!leader.has_value()) return std::nullopt;
-  for (const auto& [follower, lane] : failure_state.digest[*leader].office.lanes) {
+  for (const auto& [follower, lane] : failure_state.recent[*leader].office.lanes) {
     const Rise& stored = lane.stored;
     const auto is_resent = [&stored](const SeenCall& call) {
       return call.rpc == Rpc::kAppend && call.sent > stored.at() &&
@@ -48,7 +48,7 @@ Found FindResentEntries(const FailureState& failure_state) {
 }  // namespace
 
 Diagnosis MostFrequentRpc(const FailureState& failure_state) {
-  const auto& calls = failure_state.digest.calls();
+  const auto& calls = failure_state.recent.calls();
   const auto* const most = std::ranges::max_element(calls);
   const auto rpc = static_cast<Rpc>(most - calls.begin());
   if (*most == 0) return {};
@@ -60,7 +60,7 @@ Diagnosis MostFrequentRpc(const FailureState& failure_state) {
 Found FindDoubledRequests(const FailureState& failure_state) {
   constexpr size_t kFewestCalls = 6;
   for (const NodeId node : failure_state.Running()) {
-    for (const auto& [follower, lane] : failure_state.digest[node].office.lanes) {
+    for (const auto& [follower, lane] : failure_state.recent[node].office.lanes) {
       size_t pairs = 0;
       for (size_t i = 1; i < lane.calls.size(); ++i) {
         const SeenCall& first = lane.calls[i - 1];

@@ -49,12 +49,12 @@ std::optional<int64_t> ConflictIndexOf(const SeenCall& call) {
 class StuckLane {
  public:
   StuckLane(const FailureState& failure_state, NodeId leader, NodeId follower, const Lane& lane)
-      : life_(failure_state.digest[leader]),
-        follower_life_(failure_state.digest[follower]),
+      : life_(failure_state.recent[leader]),
+        follower_life_(failure_state.recent[follower]),
         lane_(lane),
         leader_(leader),
         follower_(follower),
-        tries_(LastTries(lane, failure_state.digest[follower].booted)) {}
+        tries_(LastTries(lane, failure_state.recent[follower].booted)) {}
 
   Found Explain() const {
     if (tries_.size() < kTries) return std::nullopt;
@@ -197,9 +197,9 @@ class StuckLane {
 }  // namespace
 
 Found FindStuckFollower(const FailureState& failure_state, NodeId leader, NodeId follower) {
-  const Office& office = failure_state.digest[leader].office;
+  const Office& office = failure_state.recent[leader].office;
   const auto found = office.lanes.find(follower);
-  if (found == office.lanes.end() || office.term != failure_state.digest[leader].term)
+  if (found == office.lanes.end() || office.term != failure_state.recent[leader].term)
     return std::nullopt;
   const Lane& lane = found->second;
   if (!lane.has_all_successes()) return std::nullopt;

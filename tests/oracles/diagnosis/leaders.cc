@@ -15,7 +15,7 @@ using absl::StrFormat;
 constexpr Nanos kShortestTimeout = 150 * kMilli;  // for an election, in the paper
 
 Found FindRefusedCommands(const FailureState& failure_state, NodeId leader) {
-  const Life& life = failure_state.digest[leader];
+  const Life& life = failure_state.recent[leader];
   const Streak& refused = life.refused_commands;
   const bool has_handed_over = life.transfer.has_value() && life.transfer->has_begun;
   const Nanos since = std::max(refused.first, has_handed_over ? life.transfer->at : kNotYet);
@@ -39,9 +39,9 @@ Diagnosis ExplainSilence(const FailureState& failure_state, NodeId leader, NodeI
                                      For(until - from))},
                   .step = guesses::kSilentLeader.Text(),
                   .servers = {leader, follower}};
-  const Office& office = failure_state.digest[leader].office;
+  const Office& office = failure_state.recent[leader].office;
   const auto own = office.lanes.find(follower);
-  const int64_t compacted = failure_state.digest[leader].compacted;
+  const int64_t compacted = failure_state.recent[leader].compacted;
   const bool is_served = own == office.lanes.end() || own->second.stored.value() >= compacted;
   if (!is_served &&
       (office.last_call > from + kPrompt || !own->second.calls.back().refusal.empty())) {
@@ -67,16 +67,16 @@ Diagnosis ExplainSilence(const FailureState& failure_state, NodeId leader, NodeI
 
 // The leader has stopped, though its term went on.
 Found FindAbdication(const FailureState& failure_state, NodeId leader) {
-  const Life& life = failure_state.digest[leader];
+  const Life& life = failure_state.recent[leader];
   const Office& office = life.office;
   if (office.last_call <= failure_state.calm_since || life.transfer.has_value())
     return std::nullopt;
   if (!failure_state.IsVoter(leader)) return std::nullopt;
   const auto election =
-      std::ranges::find_if(failure_state.digest.rounds(), [&](const Round& round) {
+      std::ranges::find_if(failure_state.recent.rounds(), [&](const Round& round) {
         return round.candidate == leader && round.term == office.term && round.rpc != Rpc::kPreVote;
       });
-  if (election == failure_state.digest.rounds().end() || election->denied <= office.last_call)
+  if (election == failure_state.recent.rounds().end() || election->denied <= office.last_call)
     return std::nullopt;
   std::vector<NodeId> answered;
   for (const auto& [follower, lane] : office.lanes) {
@@ -124,7 +124,7 @@ Found ExplainChallenge(const FailureState& failure_state, const Round& round) {
 }  // namespace
 
 Found FindIdleLeader(const FailureState& failure_state, NodeId leader) {
-  const Life& life = failure_state.digest[leader];
+  const Life& life = failure_state.recent[leader];
   const bool has_office = life.office.term == life.term;
   const Nanos last_call = has_office ? life.office.last_call : kNotYet;
   if (life.denials.times >= 2 && last_call - life.denials.first > kOverdue) {
@@ -156,7 +156,7 @@ Found FindIdleLeader(const FailureState& failure_state, NodeId leader) {
 }
 
 Found FindDeposedLeader(const FailureState& failure_state) {
-  const std::deque<Round>& rounds = failure_state.digest.rounds();
+  const std::deque<Round>& rounds = failure_state.recent.rounds();
   for (const NodeId node : failure_state.Running()) {
     if (Found found = FindAbdication(failure_state, node)) return found;
   }

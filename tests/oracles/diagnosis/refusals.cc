@@ -15,10 +15,10 @@ using absl::StrFormat;
 
 // The end of the voter's log at that moment, if no entry has reached it since its last request.
 std::optional<Position> LogOfVoter(const FailureState& failure_state, NodeId voter, Nanos moment) {
-  const Life& life = failure_state.digest[voter];
+  const Life& life = failure_state.recent[voter];
   const Nanos changed = std::max(life.heard.at, life.office.last_call);
   if (changed > moment) return std::nullopt;
-  for (const Round& round : Backwards(failure_state.digest.rounds())) {
+  for (const Round& round : Backwards(failure_state.recent.rounds())) {
     if (round.candidate == voter && round.began > std::max(changed, life.booted))
       return round.log_end;
   }
@@ -27,7 +27,7 @@ std::optional<Position> LogOfVoter(const FailureState& failure_state, NodeId vot
 }
 
 bool HasVotedForAnother(const FailureState& failure_state, const SeenCall& call) {
-  std::set<NodeId> candidates = failure_state.digest.VotesOf(call.to, call.term);
+  std::set<NodeId> candidates = failure_state.recent.VotesOf(call.to, call.term);
   candidates.erase(call.from);
   return !candidates.empty();
 }
@@ -38,7 +38,7 @@ std::optional<Position> LogIfUnfounded(const FailureState& failure_state, const 
   const bool is_pre_vote = call.rpc == Rpc::kPreVote;
   if (is_pre_vote ? call.reply.term >= call.term : call.reply.term > call.term) return std::nullopt;
   if (!is_pre_vote && HasVotedForAnother(failure_state, call)) return std::nullopt;
-  const Life& life = failure_state.digest[call.to];
+  const Life& life = failure_state.recent[call.to];
   const Nanos led = std::max({life.heard.at, life.office.last_call, life.claimed, life.booted});
   const bool may_be_loyal =
       call.rpc != Rpc::kVoteNow && (is_pre_vote || call.reply.term < call.term);
@@ -49,7 +49,7 @@ std::optional<Position> LogIfUnfounded(const FailureState& failure_state, const 
 }
 
 bool HasGrantedAny(const FailureState& failure_state, Rpc rpc) {
-  return std::ranges::any_of(failure_state.digest.rounds(), [rpc](const Round& round) {
+  return std::ranges::any_of(failure_state.recent.rounds(), [rpc](const Round& round) {
     return round.rpc == rpc &&
            std::ranges::any_of(round.asked, [](const auto& one) { return one.second.reply.yes; });
   });
@@ -81,7 +81,7 @@ std::string DoubtAboutLogEnd(const FailureState& failure_state, const Round& rou
   // A request that names an empty log has more likely left its fields unset than lost every entry.
   if (!trusts_storing && end.index > 0) return "";
   const NodeId leader = round.heard.leader;
-  const Office& office = failure_state.digest[leader].office;
+  const Office& office = failure_state.recent[leader].office;
   const auto lane = office.lanes.find(round.candidate);
   if (round.heard.at == kNotYet || office.term != round.heard.term || lane == office.lanes.end())
     return "";
@@ -93,7 +93,7 @@ std::string DoubtAboutLogEnd(const FailureState& failure_state, const Round& rou
 }  // namespace
 
 Found FindFalseLogEnd(const FailureState& failure_state, bool trusts_storing) {
-  for (const Round& round : Backwards(failure_state.digest.rounds())) {
+  for (const Round& round : Backwards(failure_state.recent.rounds())) {
     const std::string doubt = DoubtAboutLogEnd(failure_state, round, trusts_storing);
     if (doubt.empty()) continue;
     return Diagnosis{

@@ -37,7 +37,7 @@ std::optional<Elections> MostElections(const FailureState& failure_state) {
   for (const NodeId node : failure_state.Running()) {
     Streak rounds;
     int64_t last_output = sim::TracedOutputs::kNone;
-    for (const Round& round : failure_state.digest.rounds()) {
+    for (const Round& round : failure_state.recent.rounds()) {
       const bool counts = round.rpc == Rpc::kVote && round.began >= failure_state.calm_since;
       if (!counts || round.candidate != node) continue;
       rounds.Add(round.began);
@@ -66,7 +66,7 @@ Found FindHastyElections(const FailureState& failure_state) {
 }
 
 Found FindRepeatedSnapshot(const FailureState& failure_state, NodeId leader) {
-  const Life& life = failure_state.digest[leader];
+  const Life& life = failure_state.recent[leader];
   if (life.office.term != life.term) return std::nullopt;
   for (const auto& [follower, lane] : life.office.lanes) {
     const auto& [call, answers] = lane.same_snapshot;

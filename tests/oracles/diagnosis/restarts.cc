@@ -60,7 +60,7 @@ std::vector<NodeId> SuspectsOf(const FailureState& failure_state, const Diagnosi
       continue;  // a client
     suspects.push_back(node);
     // A snapshot that its sender has not restored fails on the receiver.
-    const Life& life = failure_state.digest[node];
+    const Life& life = failure_state.recent[node];
     const bool is_installing =
         life.heard.rpc == Rpc::kSnapshot || life.installed.value() > life.applied.value();
     if (is_installing && life.heard.at != kNotYet) suspects.push_back(life.heard.leader);
@@ -79,17 +79,17 @@ std::string DescribeRestart(NodeId node, const Life& life) {
 
 }  // namespace
 
-void Digest::Holds(NodeId node, Position entry) {
+void RecentHistory::Holds(NodeId node, Position entry) {
   if (IsBehind(lives_[node].log_end, entry)) lives_[node].log_end = entry;
 }
 
-void Digest::NoteLoss(NodeId node, const char* sign, Position entry) {
+void RecentHistory::NoteLoss(NodeId node, const char* sign, Position entry) {
   Restart& restart = lives_[node].restart;
   if (restart.log_end.index == 0 || restart.has_log_again || !restart.sign_of_loss.empty()) return;
   restart.sign_of_loss = absl::StrCat(sign, " ", InWords(entry));
 }
 
-void Digest::NoteLogInReply(const SeenCall& call) {
+void RecentHistory::NoteLogInReply(const SeenCall& call) {
   Life& life = lives_[call.to];
   const Position before = life.restart.log_end;
   if (IsElection(call.rpc) && call.reply.yes && IsBehind(call.position, before)) {
@@ -114,7 +114,7 @@ void Digest::NoteLogInReply(const SeenCall& call) {
 void AddRestart(const FailureState& failure_state, const sim::Rule* rule, Diagnosis* found) {
   const Needs needs = NeedsOf(rule);
   const auto shows_loss = [&](NodeId node) {
-    const Restart& restart = failure_state.digest[node].restart;
+    const Restart& restart = failure_state.recent[node].restart;
     return !restart.sign_of_loss.empty() && !restart.has_log_again;
   };
   std::vector<NodeId> suspects = SuspectsOf(failure_state, *found);
@@ -122,11 +122,11 @@ void AddRestart(const FailureState& failure_state, const sim::Rule* rule, Diagno
   // A voter that has lost its log makes another server violate a rule.
   std::ranges::copy_if(failure_state.Running(), std::back_inserter(suspects), shows_loss);
   std::erase_if(suspects,
-                [&](NodeId node) { return !MayLackState(failure_state.digest[node], needs); });
+                [&](NodeId node) { return !MayLackState(failure_state.recent[node], needs); });
   if (suspects.empty()) return;
   std::ranges::stable_partition(suspects, shows_loss);
   const NodeId node = suspects.front();
-  const std::string restart = DescribeRestart(node, failure_state.digest[node]);
+  const std::string restart = DescribeRestart(node, failure_state.recent[node]);
   if (shows_loss(node) || node == main_suspect)
     found->marks.push_back({node, sim::EventMark::On::kRestart});
   if (!shows_loss(node)) {

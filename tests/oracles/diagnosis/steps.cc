@@ -19,7 +19,7 @@ using namespace raft_rules;  // NOLINT(google-build-using-namespace): this file 
 // The message that the server was sending when the run failed, if any.
 std::optional<LastMessage> LastMessageOf(const FailureState& failure_state,
                                          std::optional<NodeId> node) {
-  const LastMessage& traced = failure_state.digest.last_message();
+  const LastMessage& traced = failure_state.recent.last_message();
   return traced.node == node && traced.at == failure_state.now ? std::optional(traced)
                                                                : std::nullopt;
 }
@@ -37,9 +37,9 @@ bool HasTakenPart(const Round& round, NodeId node, Nanos moment) {
 // would blame correct handlers.
 Found FindRepeatedTerm(const FailureState& failure_state) {
   for (const NodeId node : failure_state.Running()) {
-    const Life& life = failure_state.digest[node];
+    const Life& life = failure_state.recent[node];
     if (life.is_first || life.office.term == 0) continue;
-    for (const Round& round : failure_state.digest.rounds()) {
+    for (const Round& round : failure_state.recent.rounds()) {
       if (round.term < life.office.term || !HasTakenPart(round, node, life.booted)) continue;
       return Diagnosis{
           .seen = {StrFormat("n%d was in term %d before its restart, and led term %d after it.",
@@ -53,7 +53,7 @@ Found FindRepeatedTerm(const FailureState& failure_state) {
 }
 
 Found FindElectionInTermZero(const FailureState& failure_state) {
-  for (const Round& round : failure_state.digest.rounds()) {
+  for (const Round& round : failure_state.recent.rounds()) {
     if (round.term != 0 || round.led == kNotYet) continue;
     return Diagnosis{.seen = {StrFormat("n%d asked for votes in term 0.", round.candidate)},
                      .step = guesses::kEndlessElection.Text(),
@@ -158,7 +158,7 @@ Found StepOfRule(const FailureState& failure_state, const sim::Rule& rule,
     found = MostFrequentRpc(failure_state);
   }
   if (in_step.has_value()) {
-    const Life& life = failure_state.digest[*in_step];
+    const Life& life = failure_state.recent[*in_step];
     const std::optional<LastMessage> traced = LastMessageOf(failure_state, in_step);
     if (Found late = traced.has_value() ? FindLateRequest(rule, *traced, life) : std::nullopt)
       return late;

@@ -13,7 +13,7 @@ namespace {
 using absl::StrFormat;
 
 bool HasStood(const FailureState& failure_state, NodeId node, int64_t term) {
-  return failure_state.digest.VotesOf(node, term).contains(node);
+  return failure_state.recent.VotesOf(node, term).contains(node);
 }
 
 bool HasLateVote(const FailureState& failure_state, NodeId node) {
@@ -22,9 +22,9 @@ bool HasLateVote(const FailureState& failure_state, NodeId node) {
     return call.reply.yes && call.returned != kNotYet &&
            failure_state.now - call.returned <= kMilli;
   };
-  return std::ranges::any_of(failure_state.digest.rounds(), [&](const Round& round) {
+  return std::ranges::any_of(failure_state.recent.rounds(), [&](const Round& round) {
     return round.candidate == node && round.rpc != Rpc::kPreVote &&
-           round.term < failure_state.digest[node].term &&
+           round.term < failure_state.recent[node].term &&
            std::ranges::any_of(round.asked, is_new_yes);
   });
 }
@@ -36,9 +36,9 @@ Found ExplainOldVotes(const FailureState& failure_state, NodeId node, bool is_pr
   const Round* last = nullptr;
   std::vector<NodeId> fresh;
   std::set<NodeId> late;  // their yes to an earlier round has arrived during the last one
-  for (const Round& round : Backwards(failure_state.digest.rounds())) {
+  for (const Round& round : Backwards(failure_state.recent.rounds())) {
     if (round.candidate != node || (round.rpc == Rpc::kPreVote) != is_pre_vote) continue;
-    if (round.began < failure_state.digest[node].booted) break;
+    if (round.began < failure_state.recent[node].booted) break;
     if (last == nullptr) last = &round;
     for (const auto& [voter, call] : round.asked) {
       if (call.returned == kNotYet || !call.reply.yes) continue;
@@ -66,9 +66,9 @@ Found ExplainMereClaim(const FailureState& failure_state) {
   const auto is_yes = [](const auto& asked) {
     return asked.second.returned != kNotYet && asked.second.reply.yes;
   };
-  for (const Round& round : Backwards(failure_state.digest.rounds())) {
+  for (const Round& round : Backwards(failure_state.recent.rounds())) {
     const NodeId node = round.candidate;
-    const Life& life = failure_state.digest[node];
+    const Life& life = failure_state.recent[node];
     if (round.rpc == Rpc::kPreVote || round.term != life.term || life.claimed == kNotYet ||
         life.office.term == life.term || std::ranges::any_of(round.asked, is_yes)) {
       continue;
@@ -84,10 +84,10 @@ Found ExplainMereClaim(const FailureState& failure_state) {
 
 Found ExplainFalseLeader(const FailureState& failure_state) {
   for (const NodeId node : failure_state.Running()) {
-    const Life& life = failure_state.digest[node];
+    const Life& life = failure_state.recent[node];
     const bool traced_outputs =
         life.claimed != kNotYet || (life.office.term == life.term && life.office.since != kNotYet);
-    const auto& rounds = failure_state.digest.rounds();
+    const auto& rounds = failure_state.recent.rounds();
     if (!traced_outputs || (!rounds.empty() && life.term < rounds.front().term)) continue;
     if (HasStood(failure_state, node, life.term) || failure_state.IsMajority({node})) continue;
     // Without a request as leader, only an answer to the test can have made the claim.

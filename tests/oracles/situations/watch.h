@@ -15,7 +15,7 @@
 #include "labrpc/network.h"
 #include "raft/apply.h"
 #include "raft/program.h"
-#include "tests/oracles/diagnosis/digest.h"
+#include "tests/oracles/diagnosis/recent_history.h"
 #include "tests/oracles/seen_messages.h"
 #include "tests/oracles/servers.h"
 #include "tests/oracles/situations/log_tree.h"

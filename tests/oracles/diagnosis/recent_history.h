@@ -1,11 +1,11 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The recent past of a Raft cluster: its elections, the calls of its leaders, and the servers' answers
-// to the test. The digest only takes notes, and its size is bounded. The other files of this folder
+// to the test. The recent history only takes notes, and its size is bounded. The other files of this folder
 // read it when a run has failed.
 
-#ifndef RAFTLAB_TESTS_ORACLES_DIAGNOSIS_DIGEST_H_
-#define RAFTLAB_TESTS_ORACLES_DIAGNOSIS_DIGEST_H_
+#ifndef RAFTLAB_TESTS_ORACLES_DIAGNOSIS_RECENT_HISTORY_H_
+#define RAFTLAB_TESTS_ORACLES_DIAGNOSIS_RECENT_HISTORY_H_
 
 #include <array>
 #include <cstdint>
@@ -179,7 +179,7 @@ struct Round {
   int64_t own_term = 0;  // the last term that the candidate has led, and its last call then
   Nanos own_last_call = kNotYet;
   bool may_have_heard_more =
-      false;  // after `heard`, a request has arrived that the digest could not read
+      false;  // after `heard`, a request has arrived that the recent history could not read
 };
 
 struct Transfer {
@@ -216,7 +216,8 @@ struct Life {
   Position log_end = {};  // the newest entry that it has acknowledged or appended, in any life
   Heard heard;
   Nanos heard_old_leader = kNotYet;  // the last request of a leader of an older term
-  Nanos unread = kNotYet;   // the last request that was a duplicate, or too old for the digest
+  Nanos unread =
+      kNotYet;  // the last request that was a duplicate, or too old for the recent history
   Nanos granted = kNotYet;  // its last vote for another server
   Office office;
   Nanos claimed = kNotYet;  // GetState() or Start() has last said that it leads `term`
@@ -247,10 +248,10 @@ struct LastMessage {
   Nanos at = kNotYet;
 };
 
-class Digest {
+class RecentHistory {
  public:
   // Without `steady`, the RPCs of stage 2E are a student's own, and have no known form.
-  Digest(const Servers& servers, bool steady) : steady_(steady), lives_(servers) {}
+  RecentHistory(const Servers& servers, bool steady) : steady_(steady), lives_(servers) {}
 
   // REQUIRES: called whenever a message between servers leaves or arrives.
   void Moved(const labrpc::Call& call, MessageReader& reader, Nanos now,
@@ -316,4 +317,4 @@ class Digest {
 
 }  // namespace tests::diagnosis
 
-#endif  // RAFTLAB_TESTS_ORACLES_DIAGNOSIS_DIGEST_H_
+#endif  // RAFTLAB_TESTS_ORACLES_DIAGNOSIS_RECENT_HISTORY_H_

@@ -1,8 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The digest's notes on boots, applied entries and answers to the test.
+// The recent history's notes on boots, applied entries and answers to the test.
 
-#include "tests/oracles/diagnosis/digest.h"
+#include "tests/oracles/diagnosis/recent_history.h"
 
 #include <algorithm>
 
@@ -34,7 +34,7 @@ int64_t Rise::Before(Nanos moment) const {
   return 0;
 }
 
-void Digest::Booted(NodeId node, int64_t snapshot_index, Nanos now, bool has_snapshot) {
+void RecentHistory::Booted(NodeId node, int64_t snapshot_index, Nanos now, bool has_snapshot) {
   Life& life = lives_[node];
   const bool is_first = life.booted == kNotYet;
   Restart restart{.term = std::max(life.term, life.restart.term),
@@ -51,7 +51,7 @@ void Digest::Booted(NodeId node, int64_t snapshot_index, Nanos now, bool has_sna
   life.applied.Raise(snapshot_index, now);
 }
 
-void Digest::Applied(NodeId node, const raft::ApplyMsg& msg, Nanos now, int64_t traced) {
+void RecentHistory::Applied(NodeId node, const raft::ApplyMsg& msg, Nanos now, int64_t traced) {
   Life& life = lives_[node];
   if (!life.is_applied_known() && msg.kind != raft::ApplyMsg::Kind::kSnapshot) {
     life.restart.snapshot = msg.index - 1;
@@ -62,11 +62,11 @@ void Digest::Applied(NodeId node, const raft::ApplyMsg& msg, Nanos now, int64_t 
   if (msg.kind == raft::ApplyMsg::Kind::kSnapshot) Compacted(node, msg.index);
 }
 
-void Digest::Compacted(NodeId node, int64_t index) {
+void RecentHistory::Compacted(NodeId node, int64_t index) {
   lives_[node].compacted = std::max(lives_[node].compacted, index);
 }
 
-void Digest::Reaches(NodeId node, int64_t term) {
+void RecentHistory::Reaches(NodeId node, int64_t term) {
   Life& life = lives_[node];
   life.has_shown_term = true;
   if (term <= life.term) return;
@@ -75,7 +75,7 @@ void Digest::Reaches(NodeId node, int64_t term) {
   life.denials = life.refused_commands = life.refused_changes = {};
 }
 
-void Digest::Says(NodeId node, int64_t term, bool leads, Nanos now) {
+void RecentHistory::Says(NodeId node, int64_t term, bool leads, Nanos now) {
   Reaches(node, term);
   Life& life = lives_[node];
   if (term != life.term) return;
@@ -85,7 +85,7 @@ void Digest::Says(NodeId node, int64_t term, bool leads, Nanos now) {
   leads ? void(life.denials = {}) : life.denials.Add(now);
 }
 
-void Digest::Started(NodeId node, const raft::StartReply& reply, Nanos now) {
+void RecentHistory::Started(NodeId node, const raft::StartReply& reply, Nanos now) {
   Life& life = lives_[node];
   if (!reply.is_leader) {
     if (life.office.term == life.term) life.refused_commands.Add(now);
@@ -102,12 +102,12 @@ void Digest::Started(NodeId node, const raft::StartReply& reply, Nanos now) {
   office->HasOwnEntry(reply.index);
 }
 
-void Digest::Transferred(NodeId node, const Transfer& transfer) {
+void RecentHistory::Transferred(NodeId node, const Transfer& transfer) {
   std::optional<Transfer>& last = lives_[node].transfer;
   if (transfer.has_begun || !last.has_value() || !last->has_begun) last = transfer;
 }
 
-void Digest::Changed(NodeId node, const raft::StartReply& reply, Nanos now) {
+void RecentHistory::Changed(NodeId node, const raft::StartReply& reply, Nanos now) {
   Streak& refusals = lives_[node].refused_changes;
   if (!reply.is_leader || reply.index <= 0) return refusals.Add(now);
   refusals = {};
@@ -115,7 +115,7 @@ void Digest::Changed(NodeId node, const raft::StartReply& reply, Nanos now) {
   Started(node, reply, now);
 }
 
-Round* Digest::ElectionOf(NodeId candidate, int64_t term) {
+Round* RecentHistory::ElectionOf(NodeId candidate, int64_t term) {
   for (Round& round : Backwards(rounds_)) {
     if (round.candidate != candidate || round.rpc == Rpc::kPreVote) continue;
     if (round.term <= term) return round.term == term ? &round : nullptr;
@@ -123,7 +123,7 @@ Round* Digest::ElectionOf(NodeId candidate, int64_t term) {
   return nullptr;
 }
 
-Office* Digest::OfficeOf(NodeId leader, int64_t term, Nanos now) {
+Office* RecentHistory::OfficeOf(NodeId leader, int64_t term, Nanos now) {
   Office& office = lives_[leader].office;
   if (term <= office.term) return term == office.term ? &office : nullptr;
   Reaches(leader, term);

@@ -1,11 +1,11 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The digest's notes on calls between servers.
+// The recent history's notes on calls between servers.
 
 #include <algorithm>
 #include <string_view>
 
-#include "tests/oracles/diagnosis/digest.h"
+#include "tests/oracles/diagnosis/recent_history.h"
 
 namespace tests::diagnosis {
 
@@ -47,7 +47,8 @@ std::optional<Rpc> RpcOf(const labrpc::Call& call, bool steady) {
   return std::nullopt;
 }
 
-void Digest::Moved(const labrpc::Call& call, MessageReader& reader, Nanos now, int64_t traced) {
+void RecentHistory::Moved(const labrpc::Call& call, MessageReader& reader, Nanos now,
+                          int64_t traced) {
   has_seen_call_ = true;
   const std::optional<Rpc> rpc = RpcOf(call, steady_);
   if (!rpc.has_value()) {
@@ -73,8 +74,8 @@ void Digest::Moved(const labrpc::Call& call, MessageReader& reader, Nanos now, i
   Replied(*exchange, now);
 }
 
-void Digest::UnknownReplyMoved(const labrpc::Call& call, Rpc rpc, MessageReader& reader,
-                               Nanos now) {
+void RecentHistory::UnknownReplyMoved(const labrpc::Call& call, Rpc rpc, MessageReader& reader,
+                                      Nanos now) {
   const bool has_left = call.state == labrpc::Call::State::kReplySent;
   if (has_left && (rpc == Rpc::kVote || rpc == Rpc::kVoteNow)) {
     if (!reader.VoteReply(call.reply).yes) return;
@@ -88,12 +89,12 @@ void Digest::UnknownReplyMoved(const labrpc::Call& call, Rpc rpc, MessageReader&
   if (reader.AppendReply(call.reply).yes) lane->second.unread_success = now;
 }
 
-void Digest::Voted(NodeId voter, int64_t term, NodeId candidate) {
+void RecentHistory::Voted(NodeId voter, int64_t term, NodeId candidate) {
   votes_.emplace(term, voter, candidate);
   if (votes_.size() > kMostVotes) votes_.erase(votes_.begin());
 }
 
-std::set<NodeId> Digest::VotesOf(NodeId voter, int64_t term) const {
+std::set<NodeId> RecentHistory::VotesOf(NodeId voter, int64_t term) const {
   std::set<NodeId> candidates;
   const auto end = votes_.lower_bound({term, voter + 1, 0});
   for (auto vote = votes_.lower_bound({term, voter, 0}); vote != end; ++vote)
@@ -101,8 +102,8 @@ std::set<NodeId> Digest::VotesOf(NodeId voter, int64_t term) const {
   return candidates;
 }
 
-void Digest::RequestLeft(const labrpc::Call& call, Rpc rpc, MessageReader& reader, Nanos now,
-                         int64_t traced) {
+void RecentHistory::RequestLeft(const labrpc::Call& call, Rpc rpc, MessageReader& reader, Nanos now,
+                                int64_t traced) {
   last_message_ = {.is_reply = false, .node = call.from, .other = call.to, .rpc = rpc, .at = now};
   ++calls_[static_cast<size_t>(rpc)];
   SeenCall exchange{.id = call.id,
@@ -126,7 +127,7 @@ void Digest::RequestLeft(const labrpc::Call& call, Rpc rpc, MessageReader& reade
   LeaderCalled(exchange);
 }
 
-void Digest::VoteLeft(SeenCall call, const SeenVote& vote) {
+void RecentHistory::VoteLeft(SeenCall call, const SeenVote& vote) {
   if (vote.term < 0) return;
   call.term = vote.term;
   call.position = {.index = vote.last_log_index, .term = vote.last_log_term};
@@ -171,7 +172,7 @@ void Digest::VoteLeft(SeenCall call, const SeenVote& vote) {
   rounds_.push_back(std::move(round));
 }
 
-void Digest::AppendLeft(SeenCall call, const SeenAppend& append) {
+void RecentHistory::AppendLeft(SeenCall call, const SeenAppend& append) {
   if (!append.HasSaneIndices()) return;
   call.term = append.term;
   call.position = {.index = append.prev_log_index, .term = append.prev_log_term};
@@ -197,7 +198,7 @@ void Digest::AppendLeft(SeenCall call, const SeenAppend& append) {
   LeaderCalled(call);
 }
 
-void Digest::LeaderCalled(SeenCall call) {
+void RecentHistory::LeaderCalled(SeenCall call) {
   Office* office = OfficeOf(call.from, call.term, call.sent);
   if (office == nullptr) return;
   if (office->last_call == kNotYet) {
@@ -211,7 +212,7 @@ void Digest::LeaderCalled(SeenCall call) {
   lane.Keep(call);
 }
 
-SeenCall* Digest::Find(const labrpc::Call& call, Rpc rpc) {
+SeenCall* RecentHistory::Find(const labrpc::Call& call, Rpc rpc) {
   if (IsElection(rpc)) {
     for (Round& round : Backwards(rounds_)) {
       if (round.candidate != call.from) continue;
@@ -229,7 +230,7 @@ SeenCall* Digest::Find(const labrpc::Call& call, Rpc rpc) {
   return nullptr;
 }
 
-void Digest::Arrived(const labrpc::Call& call, Rpc rpc, Nanos now) {
+void RecentHistory::Arrived(const labrpc::Call& call, Rpc rpc, Nanos now) {
   Life& life = lives_[call.to];
   life.unanswered[static_cast<size_t>(rpc)].Add(now);
   SeenCall* exchange = Find(call, rpc);
@@ -254,7 +255,7 @@ void Digest::Arrived(const labrpc::Call& call, Rpc rpc, Nanos now) {
                 .times = is_same ? life.heard.times + 1 : 1};
 }
 
-void Digest::Replied(SeenCall& call, Nanos now) {
+void RecentHistory::Replied(SeenCall& call, Nanos now) {
   call.replied = now;
   Reaches(call.to, call.reply.term);
   NoteLogInReply(call);
@@ -275,7 +276,7 @@ void Repeat::Add(const SeenCall& answered) {
   if (!is_same || answered.sent >= call.returned) answers.Add(answered.returned);
 }
 
-void Digest::Returned(SeenCall& call, Nanos now) {
+void RecentHistory::Returned(SeenCall& call, Nanos now) {
   call.returned = now;
   if (IsElection(call.rpc)) return;
   Lane& lane = lives_[call.from].office.lanes[call.to];
