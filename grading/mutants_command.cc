@@ -89,7 +89,7 @@ absl::Status MakeRun(const MutantsOptions& options, const Site& site, ZooRun* ru
     selected = DrawsOf(selected, *draws);
     if (selected.empty())
       return absl::InvalidArgumentError(
-          "--draws needs a seeded solution: a variant with a file freedoms.h.");
+          "--draws needs a seeded solution: a variant with a file design_choices.h.");
   }
   if (!options.draws.empty() || std::ranges::all_of(selected, &Mutant::generated))
     run->plan.seeds = kUsualSeeds;

@@ -8,7 +8,7 @@
 #include "absl/strings/str_replace.h"
 #include "grading/known_bugs/kill_matrix_report.h"
 #include "runner/system/plain_text.h"
-#include "tests/harness/freedom.h"
+#include "tests/harness/design_choice.h"
 
 namespace grading {
 namespace {

@@ -245,7 +245,7 @@ absl::StatusOr<std::vector<Mutant>> SelectMutants(const std::vector<Mutant>& zoo
 std::vector<Mutant> DrawsOf(const std::vector<Mutant>& zoo, const std::vector<uint64_t>& draws) {
   std::vector<Mutant> drawn;
   for (const Mutant& mutant : zoo) {
-    if (!mutant.control || !fs::exists(fs::path(mutant.path) / "freedoms.h")) continue;
+    if (!mutant.control || !fs::exists(fs::path(mutant.path) / "design_choices.h")) continue;
     for (const uint64_t draw : draws) drawn.emplace_back(mutant).draw = draw;
   }
   return drawn;

@@ -42,7 +42,7 @@ struct Mutant {
   std::string last_stage;   // of a control, or of the one below; empty if it solves all stages
   std::string wrong;        // an error in the file, as a sentence, or empty
   bool is_retired = false;  // a variant that only serves the bugs that build on it
-  uint64_t draw = 0;        // of a seeded solution (tests/harness/freedom.h), or 0
+  uint64_t draw = 0;        // of a seeded solution (tests/harness/design_choice.h), or 0
 
   // All draws of a seeded solution share one program.
   std::string program() const { return (control ? "control-" : "") + name; }

@@ -22,7 +22,7 @@
 #include "runner/system/output_file.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
-#include "tests/harness/freedom.h"
+#include "tests/harness/design_choice.h"
 
 namespace grading {
 namespace {

@@ -70,9 +70,15 @@ def stored_references(lab: Lab) -> list[Files]:
 
 def stored_variants(name: str, lab: Lab) -> list[Files]:
     """Returns the earlier forms of a variant, newest first."""
-    forms = [{path.removeprefix(f"{name}/"): text for path, text in files.items() if path.startswith(f"{name}/")}
+    forms = [{path.removeprefix(f"{name}/"): _migrated(text) for path, text in files.items() if path.startswith(f"{name}/")}
              for files in _stored("variants", lab)]
     return [files for files in forms if files]
+
+
+def _migrated(text: str) -> str:
+    """The seeded variants of 0.22.0 and earlier use the harness under other names."""
+    text = text.replace('"tests/harness/freedom.h"', '"tests/harness/design_choice.h"')
+    return text.replace("using tests::Freedom;", "using Freedom = tests::DesignChoice;").replace("tests::Freedom", "tests::DesignChoice")
 
 
 def write_files(files: Files, folder: Path) -> None:

@@ -162,9 +162,9 @@ expect 0 'M8_patch +2A  1  killed' M8 --quick
 
 # A seeded solution: each draw is another solution, with seeds of its own.
 control seeded 's/^  votes_.insert(peer);/  if (!kDeaf.Flag("votes")) votes_.insert(peer);/'
-printf '%s\n' '#pragma once' '#include "tests/harness/freedom.h"' 'constexpr tests::Freedom kDeaf{"2A", "Deaf"};' \
-  >"$zoo/raft/variants/seeded/freedoms.h"
-echo '#include "raft/freedoms.h"' >>"$zoo/raft/variants/seeded/raft.h"
+printf '%s\n' '#pragma once' '#include "tests/harness/design_choice.h"' 'constexpr tests::DesignChoice kDeaf{"2A", "Deaf"};' \
+  >"$zoo/raft/variants/seeded/design_choices.h"
+echo '#include "raft/design_choices.h"' >>"$zoo/raft/variants/seeded/raft.h"
 expect 1 '12 variants: [0-9]+ passed, [0-9]+ failed' --draws 12 --tests Raft2A.InitialElection
 draw=$(sed -n 's/^variant-seeded-\([0-9]*\) .* failed .*/\1/p' "$work/said" | tail -1)
 expect 1 "InitialElection, seed $draw," seeded --draws "$draw..$draw" --tests Raft2A.InitialElection

@@ -108,7 +108,7 @@ def try_designs(stage, seeds, draws):
     lab = lab_of(stage, LABS)
     for variant in at_least(1, [path for path in mutants_of(lab) if path.parent.name == "variants"]):
         tester = tester_of(lab, lab.stages[-1], solution_of(variant, lab, lab.reference()).files)
-        is_seeded = (variant / "freedoms.h").exists()
+        is_seeded = (variant / "design_choices.h").exists()
         for draw in range(draws + 1 if is_seeded else 1):
             name = f"{variant.stem}, draw {draw}" if is_seeded else variant.stem
             with mock.patch.dict(os.environ, RAFTLAB_DRAW=str(draw)):

@@ -47,7 +47,7 @@ set(python_in_tree env PYTHONPATH=${PROJECT_SOURCE_DIR} python3 -B)
 raftlab_check(edits_and_quotes_fit NEEDS python3 COMMAND env RAFTLAB_NO_ARCHIVES=1 ${python_in_tree} -m grading.known_bugs check)
 raftlab_check(misfits_are_named ABOUT grading/known_bugs selftest/fit selftest/shortcuts
               NEEDS python3 git COMMAND ${python_in_tree} ${PROJECT_SOURCE_DIR}/selftest/fit/misfits_test.py)
-raftlab_check(freedoms NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/freedoms_test.py)
+raftlab_check(design_choices NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/design_choices_test.py)
 raftlab_check(generated_bugs NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/generated_bugs_test.py)
 raftlab_check(known_bug_edits ABOUT releases/solutions grading/known_bugs tests/*/known_bugs tests/*/variants
               COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/known_bug_edits_test.py)

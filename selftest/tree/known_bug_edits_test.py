@@ -91,6 +91,12 @@ class FileTest(unittest.TestCase):
         files = self.files_of("a.bug", b"Title: t\n\nIn: Raft::StartElectionNow\n- BecomeCandidate();\n+ Wrong();\n")
         self.assertIn("Wrong();", files["raft/leadership.cc"])
 
+    def test_stored_variants_include_only_headers_of_today(self):
+        included = {header for lab in load_labs() for files in stored_variants(f"seeded_{lab.folder}", lab)
+                    for text in files.values() for header in re.findall(r'#include "((?:tests|sim)/.*?)"', text)}
+        self.assertIn("tests/harness/design_choice.h", included)
+        self.assertEqual([header for header in included if not (ROOT / header).exists()], [])
+
     def test_a_number_finds_one_bug(self):
         numbers = Counter(path.name.split("_")[0] for lab in load_labs() for path in mutants_of(lab) if path.suffix == ".bug")
         self.assertEqual([number for number, count in numbers.items() if count > 1], [])

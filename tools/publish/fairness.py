@@ -23,7 +23,7 @@ from handout.usage_error import FAILED, UsageError, counted, say
 from tools.launcher.call import Call
 
 _MOST_SEEDS = 10_000
-_DRAW = "RAFTLAB_DRAW"  # tests/harness/freedom.h
+_DRAW = "RAFTLAB_DRAW"  # tests/harness/design_choice.h
 
 
 @dataclass(frozen=True)
@@ -44,7 +44,7 @@ class Design:
 
     @property
     def is_seeded(self) -> bool:
-        return f"{self.lab.folder}/freedoms.h" in self.files
+        return f"{self.lab.folder}/design_choices.h" in self.files
 
 
 def try_designs(call: Call) -> int:

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "coord/freedoms.h"
+#include "coord/design_choices.h"
 #include "coord/timing.h"
 #include "coord/tree.h"
 #include "coord/watch_list.h"

@@ -9,7 +9,7 @@
 #include <tuple>
 #include <utility>
 
-#include "coord/freedoms.h"
+#include "coord/design_choices.h"
 
 namespace coord {
 namespace {

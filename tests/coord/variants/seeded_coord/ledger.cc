@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <string>
 
-#include "coord/freedoms.h"
+#include "coord/design_choices.h"
 
 namespace coord {
 namespace {

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "coord/calls.h"
-#include "coord/freedoms.h"
+#include "coord/design_choices.h"
 #include "coord/watch_list.h"
 #include "sim/sim.h"
 

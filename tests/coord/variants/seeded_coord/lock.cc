@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "coord/freedoms.h"
+#include "coord/design_choices.h"
 #include "coord/tree.h"
 #include "sim/sim.h"
 

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "coord/calls.h"
-#include "coord/freedoms.h"
+#include "coord/design_choices.h"
 #include "sim/sim.h"
 
 namespace coord {

@@ -6,7 +6,7 @@
 #include <limits>
 #include <vector>
 
-#include "coord/freedoms.h"
+#include "coord/design_choices.h"
 #include "sim/sim.h"
 
 namespace coord {

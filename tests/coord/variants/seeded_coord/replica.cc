@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "coord/freedoms.h"
+#include "coord/design_choices.h"
 #include "labgob/labgob.h"
 #include "sim/check.h"
 #include "sim/sim.h"

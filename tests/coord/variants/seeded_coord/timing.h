@@ -6,7 +6,7 @@
 #define RAFTLAB_COORD_TIMING_H_
 
 #include "absl/time/time.h"
-#include "coord/freedoms.h"
+#include "coord/design_choices.h"
 
 namespace coord {
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "coord/freedoms.h"
+#include "coord/design_choices.h"
 #include "coord/messages.h"
 #include "labgob/labgob.h"
 

@@ -5,7 +5,7 @@
 #include <limits>
 #include <utility>
 
-#include "kvraft/freedoms.h"
+#include "kvraft/design_choices.h"
 #include "kvraft/search.h"
 #include "sim/sim.h"
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "kvraft/freedoms.h"
+#include "kvraft/design_choices.h"
 #include "kvraft/timeouts.h"
 #include "labrpc/labrpc.h"
 #include "sim/sim.h"

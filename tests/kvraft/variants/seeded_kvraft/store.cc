@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "kvraft/freedoms.h"
+#include "kvraft/design_choices.h"
 #include "labgob/labgob.h"
 #include "sim/check.h"
 

@@ -6,7 +6,7 @@
 #include <cstdint>
 
 #include "absl/time/time.h"
-#include "kvraft/freedoms.h"
+#include "kvraft/design_choices.h"
 
 namespace kvraft {
 

@@ -7,7 +7,7 @@
 #include <memory>
 #include <optional>
 
-#include "kvserver/freedoms.h"
+#include "kvserver/design_choices.h"
 #include "sim/channel.h"
 #include "sim/sim.h"
 

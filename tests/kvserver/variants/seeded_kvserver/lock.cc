@@ -8,7 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
-#include "kvserver/freedoms.h"
+#include "kvserver/design_choices.h"
 #include "sim/sim.h"
 
 namespace kvserver {

@@ -6,7 +6,7 @@
 #include <numeric>
 #include <optional>
 
-#include "kvserver/freedoms.h"
+#include "kvserver/design_choices.h"
 #include "labrpc/labrpc.h"
 #include "sim/sim.h"
 

@@ -9,7 +9,7 @@
 #include <cstdint>
 
 #include "absl/time/time.h"
-#include "mapreduce/freedoms.h"
+#include "mapreduce/design_choices.h"
 
 namespace mapreduce {
 

@@ -8,13 +8,13 @@
 #include <cstdint>
 
 #include "absl/time/time.h"
-#include "paxos/freedoms.h"
+#include "paxos/design_choices.h"
 
 namespace paxos {
 
-inline absl::Duration DrawMillis(const tests::Freedom& freedom, const char* name, int64_t low,
+inline absl::Duration DrawMillis(const tests::DesignChoice& choice, const char* name, int64_t low,
                                  int64_t high) {
-  return absl::Milliseconds(freedom.Between(name, low, high));
+  return absl::Milliseconds(choice.Between(name, low, high));
 }
 
 // PA and PB.

@@ -7,14 +7,14 @@
 #include <string>
 #include <string_view>
 
-#include "freedoms.h"
+#include "design_choices.h"
 
 namespace raft {
 
 namespace {
 
 using absl::Milliseconds;
-using tests::Freedom;
+using tests::DesignChoice;
 
 // Turns an item of a page into a Choice.
 class Chooser {
@@ -22,29 +22,29 @@ class Chooser {
   explicit Chooser(const int64_t* term) : term_(term) {}
 
   template <typename T>
-  Choice<T> OneOf(const Freedom& freedom, std::string_view name,
+  Choice<T> OneOf(const DesignChoice& choice, std::string_view name,
                   std::initializer_list<T> options) const {
-    return Lasting(freedom, name, freedom.OneOf(name, options), options);
+    return Lasting(choice, name, choice.OneOf(name, options), options);
   }
 
-  Choice<bool> Flag(const Freedom& freedom, std::string_view name) const {
-    return OneOf(freedom, name, {false, true});
+  Choice<bool> Flag(const DesignChoice& choice, std::string_view name) const {
+    return OneOf(choice, name, {false, true});
   }
 
-  Choice<absl::Duration> Millis(const Freedom& freedom, std::string_view name, int64_t low,
+  Choice<absl::Duration> Millis(const DesignChoice& choice, std::string_view name, int64_t low,
                                 int64_t high) const {
-    const absl::Duration drawn = Milliseconds(freedom.Between(name, low, high));
-    return Lasting(freedom, name, drawn, {Milliseconds(low), drawn, Milliseconds(high)});
+    const absl::Duration drawn = Milliseconds(choice.Between(name, low, high));
+    return Lasting(choice, name, drawn, {Milliseconds(low), drawn, Milliseconds(high)});
   }
 
  private:
   template <typename T>
-  Choice<T> Lasting(const Freedom& freedom, std::string_view name, T drawn,
+  Choice<T> Lasting(const DesignChoice& choice, std::string_view name, T drawn,
                     std::initializer_list<T> options) const {
     using enum Scope;
     if (!varies_) return Choice<T>(drawn);
     const Scope scope =
-        freedom.OneOf(std::string(name) + " lasts", {kDraw, kDraw, kServer, kTerm, kOccasion});
+        choice.OneOf(std::string(name) + " lasts", {kDraw, kDraw, kServer, kTerm, kOccasion});
     return scope == kDraw ? Choice<T>(drawn) : Choice<T>(options, scope, term_);
   }
 

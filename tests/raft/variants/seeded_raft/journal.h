@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "freedoms.h"
+#include "design_choices.h"
 #include "messages.h"
 #include "raft/members.h"
 

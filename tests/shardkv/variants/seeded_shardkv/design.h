@@ -8,14 +8,15 @@
 #include <cstdint>
 
 #include "absl/time/time.h"
-#include "shardkv/freedoms.h"
+#include "shardkv/design_choices.h"
 
 namespace shardkv::design {
 
-using namespace freedoms;  // NOLINT(google-build-using-namespace): each line needs one
+using namespace design_choices;  // NOLINT(google-build-using-namespace): each line needs one
 
-inline absl::Duration Millis(const tests::Freedom& freedom, const char* name, int low, int high) {
-  return absl::Milliseconds(freedom.Between(name, low, high));
+inline absl::Duration Millis(const tests::DesignChoice& choice, const char* name, int low,
+                             int high) {
+  return absl::Milliseconds(choice.Between(name, low, high));
 }
 
 // The controller, and all callers.

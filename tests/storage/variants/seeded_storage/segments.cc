@@ -10,7 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/sim.h"
 #include "storage/checksum.h"
-#include "storage/freedoms.h"
+#include "storage/design_choices.h"
 
 namespace storage {
 namespace {

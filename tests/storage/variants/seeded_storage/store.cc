@@ -3,7 +3,7 @@
 #include "storage/store.h"
 
 #include "storage/checksum.h"
-#include "storage/freedoms.h"
+#include "storage/design_choices.h"
 
 namespace storage {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "storage/freedoms.h"
+#include "storage/design_choices.h"
 
 namespace storage {
 namespace {

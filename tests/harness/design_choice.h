@@ -4,14 +4,14 @@
 // So one program is thousands of correct solutions. It names each item of "What you may choose" by
 // the stage of the page and the bold title:
 //
-//   constexpr tests::Freedom kBatches{"2B", "Batches"};
+//   constexpr tests::DesignChoice kBatches{"2B", "Batches"};
 //   const int most_entries = kBatches.OneOf("entries", {1, 8, 64});
 //
 // A choice depends only on the draw and on these three names. So all servers make the same choice
 // in all runs of a draw, and a new choice changes no other one.
 
-#ifndef RAFTLAB_TESTS_HARNESS_FREEDOM_H_
-#define RAFTLAB_TESTS_HARNESS_FREEDOM_H_
+#ifndef RAFTLAB_TESTS_HARNESS_DESIGN_CHOICE_H_
+#define RAFTLAB_TESTS_HARNESS_DESIGN_CHOICE_H_
 
 #include <cstdint>
 #include <cstdlib>
@@ -23,7 +23,7 @@ namespace tests {
 // The environment variable with the number of the draw. The default is draw 0.
 inline constexpr char kDrawVariable[] = "RAFTLAB_DRAW";
 
-struct Freedom {
+struct DesignChoice {
   std::string_view stage;
   std::string_view title;
 
@@ -64,4 +64,4 @@ struct Freedom {
 
 }  // namespace tests
 
-#endif  // RAFTLAB_TESTS_HARNESS_FREEDOM_H_
+#endif  // RAFTLAB_TESTS_HARNESS_DESIGN_CHOICE_H_
