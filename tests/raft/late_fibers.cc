@@ -28,7 +28,7 @@ const char* MethodOf(Cause cause) {
 }
 
 // The newer term waits in a rejection, because a leader may ignore a RequestVote.
-Encounter EncounterOf(Cause cause) {
+MessageCase MessageCaseOf(Cause cause) {
   const bool leads = cause == Cause::kCommand || cause == Cause::kLaggard;
   return {.message = {.method = leads ? MethodOf(cause) : kRequestVote, .is_reply = true},
           .age = Age::kNewer,
@@ -44,7 +44,7 @@ class LateFibers {
   // fibers that could be stopped.
   std::vector<Deviation> Play(std::vector<Deviation> stops) {
     const std::optional<Setup> setup =
-        arranger_.HasTime() ? arranger_.Arrange(EncounterOf(cause_)) : std::nullopt;
+        arranger_.HasTime() ? arranger_.Arrange(MessageCaseOf(cause_)) : std::nullopt;
     if (!setup.has_value()) return {};
     for (Deviation& stop : stops) stop.node = setup->server;
     std::vector<std::string>& notes = cluster_.world().notes();

@@ -9,7 +9,7 @@
 
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
-#include "tests/raft/encounters.h"
+#include "tests/raft/message_cases.h"
 
 namespace tests::duties {
 
@@ -21,7 +21,7 @@ enum class Cause {
   kLaggard,       // it sends a snapshot
 };
 
-// Does nothing if the servers avoid the encounter, or start no fiber for this cause.
+// Does nothing if the servers avoid the case, or start no fiber for this cause.
 void CheckLateFibers(Cluster& cluster, Director& director, Arranger& arranger, Cause cause);
 
 }  // namespace tests::duties

@@ -10,8 +10,8 @@
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
-#include "tests/raft/encounters.h"
 #include "tests/raft/late_fibers.h"
+#include "tests/raft/message_cases.h"
 
 namespace tests {
 namespace {

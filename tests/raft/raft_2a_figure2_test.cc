@@ -1,11 +1,11 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Lab 2A: terms, votes and timers, in each role. The table of cases is in duties.cc.
+// Lab 2A: terms, votes and timers, in each role. The table of cases is in figure2_checks.cc.
 
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
-#include "tests/raft/duties.h"
+#include "tests/raft/figure2_checks.h"
 
 namespace tests {
 namespace {
@@ -14,7 +14,7 @@ LAB_TEST(Raft2A, EachRole, 1, "Each role checks the term of each request and rep
   sim::Enforce(raft_rules::kNewestTerm);
   sim::Enforce(raft_rules::kOldTerm);
   Cluster cluster(world, {.servers = 3});
-  CheckDuties(cluster, "2A");
+  CheckFigure2(cluster, "2A");
 }
 
 }  // namespace

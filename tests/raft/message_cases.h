@@ -1,10 +1,10 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// An *encounter* is one kind of message, with an older, equal or newer term, that reaches a server in
-// one role. This file arranges encounters, and duties.cc checks how the server reacts.
+// A *message case* is one kind of message, with an older, equal or newer term, that reaches a server in
+// one role. This file arranges cases, and figure2_checks.cc checks how the server reacts.
 
-#ifndef RAFTLAB_TESTS_RAFT_ENCOUNTERS_H_
-#define RAFTLAB_TESTS_RAFT_ENCOUNTERS_H_
+#ifndef RAFTLAB_TESTS_RAFT_MESSAGE_CASES_H_
+#define RAFTLAB_TESTS_RAFT_MESSAGE_CASES_H_
 
 #include <cstdint>
 #include <functional>
@@ -37,7 +37,7 @@ struct Message {
   bool fails_log_check = false;  // the candidate's log is outdated, or prevLogIndex is missing
 };
 
-struct Encounter {
+struct MessageCase {
   Message message;
   Age age;
   Role role;
@@ -46,7 +46,7 @@ struct Encounter {
 // The term in a request, or in the reply if the call has one.
 int64_t TermOf(const labrpc::Call& call);
 
-// The moment before an encounter. The server gets no other message, except that a leader which
+// The moment before a case. The server gets no other message, except that a leader which
 // must stay in office still hears one follower.
 struct Setup {
   int server = 0;
@@ -59,18 +59,18 @@ struct Setup {
 
 class Arranger {
  public:
-  // `lag` is the result of MeasureLag(), if any encounter needs a snapshot. REQUIRES: three servers.
+  // `lag` is the result of MeasureLag(), if any case needs a snapshot. REQUIRES: three servers.
   Arranger(Cluster& cluster, Director& director, int64_t lag)
       : cluster_(cluster), director_(director), lag_(lag) {}
 
-  // Starts over with new servers. Returns nothing if they avoid the encounter, as correct designs may:
+  // Starts over with new servers. Returns nothing if they avoid the case, as correct designs may:
   // with PreVote, for example, a server that is behind never becomes a candidate.
-  std::optional<Setup> Arrange(const Encounter& encounter);
+  std::optional<Setup> Arrange(const MessageCase& message_case);
   // Finds out whether a leader or its follower ignores a good candidate of a newer term. Returns false
   // if the servers do not get that far.
   bool ProbeStickiness();
   bool may_be_sticky() const { return may_be_sticky_; }
-  // False once the run is too long for another encounter.
+  // False once the run is too long for another case.
   bool HasTime() const;
   // The last request of `candidate` for the server's vote in `term`, whether it arrived or not.
   std::optional<labrpc::Call> FindVoteRequest(int candidate, int64_t term) const;
@@ -80,11 +80,11 @@ class Arranger {
 
  private:
   // The schedules. Each returns the message, and leaves the server in its role.
-  std::optional<labrpc::Call> DelayRequest(const Encounter& encounter);
-  std::optional<labrpc::Call> DelayReply(const Encounter& encounter);
-  std::optional<labrpc::Call> GetRequestOfCandidate(const Encounter& encounter);
-  std::optional<labrpc::Call> GetRequestOfLeader(const Encounter& encounter);
-  std::optional<labrpc::Call> GetPromptRefusal(const Encounter& encounter);
+  std::optional<labrpc::Call> DelayRequest(const MessageCase& message_case);
+  std::optional<labrpc::Call> DelayReply(const MessageCase& message_case);
+  std::optional<labrpc::Call> GetRequestOfCandidate(const MessageCase& message_case);
+  std::optional<labrpc::Call> GetRequestOfLeader(const MessageCase& message_case);
+  std::optional<labrpc::Call> GetPromptRefusal(const MessageCase& message_case);
 
   // Their steps return false, or nothing, if the servers take another course.
 
@@ -136,4 +136,4 @@ class Arranger {
 
 }  // namespace tests::duties
 
-#endif  // RAFTLAB_TESTS_RAFT_ENCOUNTERS_H_
+#endif  // RAFTLAB_TESTS_RAFT_MESSAGE_CASES_H_

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "tests/raft/encounters.h"
+#include "tests/raft/message_cases.h"
 
 #include <algorithm>
 #include <array>
@@ -43,29 +43,29 @@ int64_t TermOf(const Call& call) {
   return IsReply(call) ? ReadReplyTerm(call) : labgob::Decode<TermOnly>(call.args)->term;
 }
 
-std::optional<Setup> Arranger::Arrange(const Encounter& encounter) {
+std::optional<Setup> Arranger::Arrange(const MessageCase& message_case) {
   std::optional<Call> message;
-  if (encounter.age != Age::kSame && encounter.age != Age::kNewer) {
-    message = encounter.message.is_reply ? DelayReply(encounter) : DelayRequest(encounter);
-  } else if (encounter.message.is_reply) {
-    message = GetPromptRefusal(encounter);
-  } else if (encounter.message.method == kRequestVote) {
-    message = GetRequestOfCandidate(encounter);
+  if (message_case.age != Age::kSame && message_case.age != Age::kNewer) {
+    message = message_case.message.is_reply ? DelayReply(message_case) : DelayRequest(message_case);
+  } else if (message_case.message.is_reply) {
+    message = GetPromptRefusal(message_case);
+  } else if (message_case.message.method == kRequestVote) {
+    message = GetRequestOfCandidate(message_case);
   } else {
-    message = GetRequestOfLeader(encounter);
+    message = GetRequestOfLeader(message_case);
   }
   if (!message.has_value()) return std::nullopt;
 
-  const bool leads = encounter.role == Role::kLeader;
+  const bool leads = message_case.role == Role::kLeader;
   director_.LimitPreVotes([](const Call&) { return false; });
-  if (leads && !IsNewer(encounter.age)) {
+  if (leads && !IsNewer(message_case.age)) {
     Link(server_, partner_);
   } else {
     director_.LoseAll();
   }
   const raft::GetStateReply state = *cluster_.GetState(server_);
   if (state.is_leader != leads) return std::nullopt;
-  if (!HasAge(TermOf(*message), state.term, encounter.age)) return std::nullopt;
+  if (!HasAge(TermOf(*message), state.term, message_case.age)) return std::nullopt;
   return Setup{.server = server_,
                .partner = partner_,
                .rival = rival_,
@@ -100,8 +100,8 @@ bool Arranger::ProbeStickiness() {
 // ---- The schedules. ----
 
 // A request of the first leader is delayed until the server has its role in a later term.
-std::optional<Call> Arranger::DelayRequest(const Encounter& encounter) {
-  const auto& [message, age, role] = encounter;
+std::optional<Call> Arranger::DelayRequest(const MessageCase& message_case) {
+  const auto& [message, age, role] = message_case;
   std::optional<Call> request = HoldFirstRequest(message.method, partner_, rival_, server_);
   if (!request.has_value()) return std::nullopt;
   // The server needs the whole log to be elected.
@@ -117,8 +117,8 @@ std::optional<Call> Arranger::DelayRequest(const Encounter& encounter) {
 }
 
 // The server is the first leader, and gets the rival's reply only after the partner has taken over.
-std::optional<Call> Arranger::DelayReply(const Encounter& encounter) {
-  const auto& [message, age, role] = encounter;
+std::optional<Call> Arranger::DelayReply(const MessageCase& message_case) {
+  const auto& [message, age, role] = message_case;
   // A rival that needs a snapshot gets no pre-votes, so it stays in its term.
   const bool rival_is_stuck = message.method == kInstallSnapshot && director_.has_pre_votes();
   if (rival_is_stuck && age != Age::kOlder) return std::nullopt;
@@ -133,8 +133,8 @@ std::optional<Call> Arranger::DelayReply(const Encounter& encounter) {
 }
 
 // The rival's requests are lost at first, and one of them arrives when the server has its role.
-std::optional<Call> Arranger::GetRequestOfCandidate(const Encounter& encounter) {
-  const auto& [message, age, role] = encounter;
+std::optional<Call> Arranger::GetRequestOfCandidate(const MessageCase& message_case) {
+  const auto& [message, age, role] = message_case;
   int& first = role == Role::kFollower ? server_ : partner_;
   int& second = role == Role::kFollower ? partner_ : server_;
   if (!ElectFirst(first, second, rival_)) return std::nullopt;
@@ -148,8 +148,8 @@ std::optional<Call> Arranger::GetRequestOfCandidate(const Encounter& encounter) 
 }
 
 // The server stays in the first term, while the two others elect each other.
-std::optional<Call> Arranger::GetRequestOfLeader(const Encounter& encounter) {
-  const auto& [message, age, role] = encounter;
+std::optional<Call> Arranger::GetRequestOfLeader(const MessageCase& message_case) {
+  const auto& [message, age, role] = message_case;
   // Nobody gives the server a pre-vote while the two others have a leader.
   if (role == Role::kCandidate && director_.has_pre_votes()) return std::nullopt;
   if (role == Role::kLeader) {
@@ -175,8 +175,8 @@ std::optional<Call> Arranger::GetRequestOfLeader(const Encounter& encounter) {
 }
 
 // The rival refuses a request at once. The server's role may still change before the refusal arrives.
-std::optional<Call> Arranger::GetPromptRefusal(const Encounter& encounter) {
-  const auto& [message, age, role] = encounter;
+std::optional<Call> Arranger::GetPromptRefusal(const MessageCase& message_case) {
+  const auto& [message, age, role] = message_case;
   if (!ElectFirst(partner_, server_, rival_)) return std::nullopt;
   if (!(age == Age::kSame ? LetRivalAdvance(1) : LetRivalGetFarAhead())) return std::nullopt;
   const bool is_vote = message.method == kRequestVote;
@@ -319,7 +319,7 @@ std::optional<Call> Arranger::HoldRequest(std::string_view method, int leader, i
   const size_t from = director_.sent().size();
   Link(leader, follower, method);
   // A leader repeats a snapshot within 1 s. Some leaders send none before the follower has replied in
-  // their term. The follower is then in that term, so these encounters cannot happen to them.
+  // their term. The follower is then in that term, so these cases cannot happen to them.
   return AwaitSent(from, Requests(method, leader, to), absl::Milliseconds(1300));
 }
 

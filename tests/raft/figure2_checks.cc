@@ -25,7 +25,7 @@
 //               commit in its own term        Raft2B.Figure8StepByStep
 //               count a snapshot's reply      Raft2D.LateInstallReply
 
-#include "tests/raft/duties.h"
+#include "tests/raft/figure2_checks.h"
 
 #include <algorithm>
 #include <array>
@@ -40,8 +40,8 @@
 #include "tests/harness/seed_variants.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/directed.h"
-#include "tests/raft/encounters.h"
 #include "tests/raft/late_fibers.h"
+#include "tests/raft/message_cases.h"
 #include "tests/raft/snapshot_lag.h"
 
 namespace tests::duties {
@@ -118,12 +118,12 @@ enum class Premise { kWinsWithVote, kKeepsLeading };
 // the verdict of each reply, second votes, and leaders without a majority.
 class Trial {
  public:
-  Trial(Cluster& cluster, Director& director, Arranger& arranger, const Encounter& encounter,
+  Trial(Cluster& cluster, Director& director, Arranger& arranger, const MessageCase& message_case,
         const Setup& setup, bool is_premise_checked)
       : cluster_(cluster),
         director_(director),
         arranger_(arranger),
-        encounter_(encounter),
+        case_(message_case),
         setup_(setup),
         is_premise_checked_(is_premise_checked) {}
 
@@ -212,8 +212,7 @@ class Trial {
   }
 
   void ReportIgnoredTerm() {
-    const bool may_protect_leader =
-        encounter_.role != Role::kCandidate || arranger_.may_be_sticky();
+    const bool may_protect_leader = case_.role != Role::kCandidate || arranger_.may_be_sticky();
     if (IsRequest(message_, kRequestVote) && may_protect_leader) return;
     const sim::Explanation what = {
         .advice = absl::StrFormat("%s later it is still in term %d.",
@@ -224,7 +223,7 @@ class Trial {
     // The pages let a server discard a reply once it has left the role or the term of the request.
     const Role caller = message_.method == kRequestVote ? Role::kCandidate : Role::kLeader;
     const bool is_prompt = absl::Nanoseconds(at_ - message_.sent_at) <= kPromptReply;
-    const bool is_awaited = encounter_.role == caller && is_prompt;
+    const bool is_awaited = case_.role == caller && is_prompt;
     if (IsRequest(message_) || is_awaited) Report(raft_rules::kNewestTerm, what);
     WarnOfIgnoredTerm(cluster_, message_);
   }
@@ -300,7 +299,7 @@ class Trial {
     if (checks_win) CheckStillWins();
     AskForVote(setup_.term);  // the oracles notice a second vote
     if (checks_win) return;
-    if (encounter_.role == Role::kLeader) return CheckStillLeads();
+    if (case_.role == Role::kLeader) return CheckStillLeads();
     State();  // fails if the term has fallen
     if (IsReply(message_) || director_.StandsDespite(message_)) return;
     Report(
@@ -353,7 +352,7 @@ class Trial {
     constexpr std::array kRoles = {"a follower", "a candidate", "the leader"};
     const bool is_reply = IsReply(message_);
     return absl::StrFormat("n%d was %s in term %d when n%d's %s%s arrived with term %d, at %.3f s",
-                           server_, kRoles.at(static_cast<size_t>(encounter_.role)), setup_.term,
+                           server_, kRoles.at(static_cast<size_t>(case_.role)), setup_.term,
                            is_reply ? message_.to : message_.from, is_reply ? "reply to " : "",
                            absl::StripPrefix(message_.method, "Raft."), term_, Seconds(at_));
   }
@@ -368,7 +367,7 @@ class Trial {
   Cluster& cluster_;
   Director& director_;
   Arranger& arranger_;
-  const Encounter encounter_;
+  const MessageCase case_;
   const Setup setup_;
   const bool is_premise_checked_;
   std::optional<Premise> open_premise_;
@@ -381,7 +380,7 @@ class Trial {
 };
 
 struct Cell {
-  Encounter encounter;
+  MessageCase message_case;
   void (Trial::*check)();
 };
 
@@ -405,9 +404,9 @@ void CheckCell(Cluster& cluster, Director& director, Arranger& arranger, const C
   constexpr int kControls = 3;  // a faulty server may meet the premise by chance
   const auto arrange = [&](bool is_premise_checked) -> std::optional<Trial> {
     const std::optional<Setup> setup =
-        arranger.HasTime() ? arranger.Arrange(cell.encounter) : std::nullopt;
+        arranger.HasTime() ? arranger.Arrange(cell.message_case) : std::nullopt;
     if (!setup.has_value()) return std::nullopt;
-    return std::make_optional<Trial>(cluster, director, arranger, cell.encounter, *setup,
+    return std::make_optional<Trial>(cluster, director, arranger, cell.message_case, *setup,
                                      is_premise_checked);
   };
   std::optional<Trial> first = arrange(false);
@@ -432,7 +431,7 @@ std::vector<Cause> CausesOfFibersIn(std::string_view stage) {
 void CheckStage(Cluster& cluster, std::string_view stage, int64_t lag) {
   Director director(cluster, "each kind of message reaches a server in each role");
   Arranger arranger(cluster, director, lag);
-  // A design may avoid any encounter, but not an election.
+  // A design may avoid any case, but not an election.
   director.Retry([&] {
     return arranger.ProbeStickiness() ||
            director.TryAgain(
@@ -447,7 +446,7 @@ void CheckStage(Cluster& cluster, std::string_view stage, int64_t lag) {
   }
   // Few other tests let a request arrive in its sender's later term, so these cells never miss a run.
   std::ranges::stable_partition(
-      cells, [](const Cell& cell) { return cell.encounter.age == Age::kSameButLate; });
+      cells, [](const Cell& cell) { return cell.message_case.age == Age::kSameButLate; });
   for (const Cell& cell : cells) CheckCell(cluster, director, arranger, cell);
 }
 
@@ -456,7 +455,7 @@ void CheckStage(Cluster& cluster, std::string_view stage, int64_t lag) {
 
 namespace tests {
 
-void CheckDuties(Cluster& cluster, std::string_view stage) {
+void CheckFigure2(Cluster& cluster, std::string_view stage) {
   const int64_t lag = stage == duties::kInstall.stage ? MeasureLag(cluster) : 0;
   // A cell that cannot be arranged is left out, so servers that lack the stage's work must fail here.
   if (stage >= "2B") cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});

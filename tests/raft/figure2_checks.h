@@ -1,10 +1,10 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Checks the duties of Figure 2 in each role, for each message that can trigger them. The table is in
-// duties.cc.
+// figure2_checks.cc.
 
-#ifndef RAFTLAB_TESTS_RAFT_DUTIES_H_
-#define RAFTLAB_TESTS_RAFT_DUTIES_H_
+#ifndef RAFTLAB_TESTS_RAFT_FIGURE2_CHECKS_H_
+#define RAFTLAB_TESTS_RAFT_FIGURE2_CHECKS_H_
 
 #include <string_view>
 
@@ -15,8 +15,8 @@ namespace tests {
 // Checks the cells of the table that belong to `stage`, "2A" to "2D". Their order is mostly random, because
 // servers with slow timers do not get through all of them in one run.
 // REQUIRES: three servers and no Director; in 2D, the services make snapshots.
-void CheckDuties(Cluster& cluster, std::string_view stage);
+void CheckFigure2(Cluster& cluster, std::string_view stage);
 
 }  // namespace tests
 
-#endif  // RAFTLAB_TESTS_RAFT_DUTIES_H_
+#endif  // RAFTLAB_TESTS_RAFT_FIGURE2_CHECKS_H_
