@@ -33,13 +33,13 @@ foreach(name ${libraries})
 endforeach()
 
 if(NOT PROJECT_IS_TOP_LEVEL)
-  # Without optimisation, code on a server's fiber would call the project's watched copies of small templates.
+  # Without optimisation, code on a server's fiber would call the project's instrumented copies of small templates.
   foreach(name sim labgob report)
     target_compile_options(${raftlab_prefix}${name} PRIVATE -O2)
   endforeach()
   # The line of a change is found by frame pointers, through the hooks in sim.
   target_compile_options(${raftlab_prefix}sim PRIVATE -fno-omit-frame-pointer)
-  cmake_language(DEFER DIRECTORY ${CMAKE_SOURCE_DIR} CALL raftlab_watch_users raftlab_sim)
+  cmake_language(DEFER DIRECTORY ${CMAKE_SOURCE_DIR} CALL raftlab_instrument_users raftlab_sim)
   return()
 endif()
 

@@ -1,7 +1,7 @@
 # How code is compiled and linked for the race detector (sim/races/detector.h), or else for AddressSanitizer. No program
 # links the compiler's own runtime for races. A student's folder and the installed library read this file, too.
 
-# raftlab_race_options(RESULT FLAG...): the options of watched code. There are none if one of the flags asks for a
+# raftlab_race_options(RESULT FLAG...): the options of instrumented code. There are none if one of the flags asks for a
 # sanitizer with its own view of the memory, because a compiler refuses two of them.
 function(raftlab_race_options result)
   set(options -fsanitize=thread -fno-omit-frame-pointer)
@@ -53,9 +53,9 @@ function(raftlab_sanitize_addresses target)
   set_property(TARGET ${target} APPEND PROPERTY INTERFACE_LINK_OPTIONS -fsanitize=address)
 endfunction()
 
-# raftlab_watch_users(TARGET): in another project, the C++ code that links the target has line tables, and is watched
+# raftlab_instrument_users(TARGET): in another project, the C++ code that links the target has line tables, and is instrumented
 # unless RAFTLAB_RACES is OFF. REQUIRES: the project has all its targets, because each of them may ask for a sanitizer.
-function(raftlab_watch_users target)
+function(raftlab_instrument_users target)
   string(TOUPPER "CMAKE_CXX_FLAGS_${CMAKE_BUILD_TYPE}" flags_of_type)
   set(flags -fsanitize=${LAB_SANITIZE})
   set(folders ${CMAKE_CURRENT_SOURCE_DIR})

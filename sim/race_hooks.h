@@ -51,7 +51,7 @@ class Section {
 #define SIM_IS_INSTRUMENTED 0
 #endif
 
-// The system's libraries are not instrumented. So a watched source calls the detector's versions of
+// The system's libraries are not instrumented. So an instrumented source calls the detector's versions of
 // these functions (races/runtime.cc). The assembler renames them, so each way of linking works.
 #if SIM_IS_INSTRUMENTED
 asm(R"(

@@ -84,11 +84,11 @@ class Chooser {
   std::vector<ChosenEvent> Choose() {
     Add(Rank::kStop, {clues_.stop});
     for (const SelectedEvent& mark : clues_.findings) Add(Rank::kFinding, mark);
-    const Selection other_acts = AddNamed();
+    const Selection other_outputs = AddNamed();
     AddOrigins();
     // A listing or a proven mistake tells the failure better than the calls around it.
     const bool needs_context = !clues_.is_conclusive && !incident_.has_listing;
-    for (const SelectedEvent& mark : other_acts)
+    for (const SelectedEvent& mark : other_outputs)
       Add(needs_context ? Rank::kContext : Rank::kBackground, mark);
     const bool has_culprit = !clues_.findings.empty() || !diagnosis_.marks.empty();
     for (const SelectedEvent& mark :

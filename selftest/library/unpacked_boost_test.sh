@@ -29,7 +29,7 @@ find_package(absl REQUIRED)
 find_package(Boost 1.999.0 CONFIG REQUIRED)
 configure_file("$source/cmake/raftlabConfig.cmake.in" package/raftlabConfig.cmake @ONLY)
 file(WRITE "\${PROJECT_BINARY_DIR}/package/raftlabTargets.cmake" "")
-file(WRITE "\${PROJECT_BINARY_DIR}/package/races.cmake" "function(raftlab_watch_users)\nendfunction()")
+file(WRITE "\${PROJECT_BINARY_DIR}/package/races.cmake" "function(raftlab_instrument_users)\nendfunction()")
 install(DIRECTORY "\${PROJECT_BINARY_DIR}/package/" DESTINATION lib/cmake/raftlab COMPONENT raftlab_library)
 $(grep '^raftlab_install_unpacked_boost' "$source/cmake/library.cmake")
 END

@@ -44,9 +44,9 @@ std::string SignatureOf(const sim::RunResult& result) {
 }
 
 std::vector<uint64_t> CodeOfViolation(const sim::RunResult& result) {
-  const bool is_one_act =
+  const bool is_one_output =
       result.verdict == sim::Verdict::kSafety || result.verdict == sim::Verdict::kContract;
-  if (!is_one_act || result.is_about_operation || result.traced_outputs.empty()) return {};
+  if (!is_one_output || result.is_about_operation || result.traced_outputs.empty()) return {};
   std::vector<uint64_t> code;
   for (const sim::Frame& frame : result.traced_outputs.back().origins.front().frames)
     code.push_back(frame.offset);

@@ -57,10 +57,10 @@ class Sheets:
                 asked += f"<li><b>This is your code. Mark the lines that run for this request.</b>{listing}"
                 asked += f"The marked lines must give the answer {_value(moment.message.reply)}." if with_answers else ""
             evidence = self._evidence(moment, code, interview.home) if with_answers else ""
-            parts.append(f"<section><h2>Moment {number}</h2>{self._scene(moment)}<ol type=a>{asked}</ol>{evidence}</section>")
+            parts.append(f"<section><h2>Moment {number}</h2>{self._situation(moment)}<ol type=a>{asked}</ol>{evidence}</section>")
         return "<article>" + "\n".join(parts) + "</article>\n"
 
-    def _scene(self, moment: Moment) -> str:
+    def _situation(self, moment: Moment) -> str:
         state, message = moment.before, moment.message
         vote = "has not voted" if state.vote < 0 else "has voted for " + ("itself" if state.vote == message.callee else f"n{state.vote}")
         rows = [(f"Server n{message.callee}", f"{state.role} in term {state.term}; {vote}" + ("; has restarted" if state.restarts > 0 else ""))]

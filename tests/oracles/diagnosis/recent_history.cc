@@ -56,7 +56,7 @@ void RecentHistory::Applied(NodeId node, const raft::ApplyMsg& msg, Nanos now, i
   if (!life.is_applied_known() && msg.kind != raft::ApplyMsg::Kind::kSnapshot) {
     life.restart.snapshot = msg.index - 1;
   }
-  life.last_apply_act = traced;
+  life.last_apply_output = traced;
   life.applied.Raise(msg.index, now);
   life.last_applied_kind = msg.kind;
   if (msg.kind == raft::ApplyMsg::Kind::kSnapshot) Compacted(node, msg.index);

@@ -232,7 +232,7 @@ struct Life {
   Rise applied;
   int64_t compacted = 0;  // its log begins after this index, or later
   std::optional<raft::ApplyMsg::Kind> last_applied_kind;
-  int64_t last_apply_act = -1;           // as in sim/world/traced_outputs.h
+  int64_t last_apply_output = -1;        // as in sim/world/traced_outputs.h
   std::array<Streak, kRpcs> unanswered;  // by Rpc: requests that have arrived since its last reply
   Nanos own_call = kNotYet;              // its last RPC of a student's own
 

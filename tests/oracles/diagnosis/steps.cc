@@ -101,7 +101,7 @@ void AddPreviousApply(NodeId node, const Life& life, Diagnosis* found) {
   found->seen.push_back(StrFormat("Before that, n%d delivered %s index %d, at %s.", node,
                                   is_snapshot ? "a snapshot through" : "the entry at",
                                   life.applied.value(), At(life.applied.at())));
-  found->traced_outputs.push_back(life.last_apply_act);
+  found->traced_outputs.push_back(life.last_apply_output);
 }
 
 // A service has received wrong bytes for a snapshot that its server has installed.

@@ -21,7 +21,7 @@ include("${share}/cmake/solution.cmake")
 include("${share}/cmake/lab_targets.cmake")
 cmake_path(SET tools NORMALIZE "${compiler}/../..")
 list(APPEND CMAKE_PREFIX_PATH "${tools}")  # an environment of conda has the libraries beside the compiler
-set(RAFTLAB_RACES OFF)  # only the servers are watched, and not the tests
+set(RAFTLAB_RACES OFF)  # only the servers are instrumented, and not the tests
 find_package(raftlab REQUIRED PATHS "${prefix}" NO_DEFAULT_PATH)
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_EXTENSIONS OFF)
