@@ -15,9 +15,9 @@ sys.dont_write_bytecode = True
 sys.path.append(str(Path(__file__).resolve().parents[2]))
 from grading.known_bugs.edits import Misfit, apply_edits, parse_edits  # noqa: E402
 from grading.known_bugs.outdated import why_outdated  # noqa: E402
-from grading.known_bugs.solutions import mutants_of, solution_of, stored_references  # noqa: E402
+from grading.known_bugs.solutions import mutants_of, solution_of, stored_references, stored_variants  # noqa: E402
 from handout.cxx import comments_of, declarations_of, words_of  # noqa: E402
-from handout.labs import lab_in, load_labs  # noqa: E402
+from handout.labs import ROOT, lab_in, load_labs  # noqa: E402
 
 FILES = {
     "x/x.h": "class X {\n  int Get();\n  int n_ = 0;\n};\n",
