@@ -4,7 +4,7 @@ find_package(LibArchive REQUIRED GLOBAL)
 find_package(yaml-cpp REQUIRED GLOBAL)
 find_package(ICU REQUIRED COMPONENTS uc i18n GLOBAL)
 
-file(GLOB sources CONFIGURE_DEPENDS tables/*.cc)
+file(GLOB sources CONFIGURE_DEPENDS model/*.cc tables/*.cc)
 raftlab_library(tables SOURCES ${sources} DEPS runner PRIVATE ICU::uc ICU::i18n)
 
 file(GLOB sources CONFIGURE_DEPENDS students/*.cc)

@@ -13,13 +13,13 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "grading/model/grade.h"
 #include "grading/our_solutions.h"
 #include "grading/submissions/crypto.h"
 #include "grading/submissions/intake.h"
 #include "grading/submissions/student_build.h"
 #include "grading/time_budget.h"
 #include "runner/catalog.h"
-#include "runner/results/grade.h"
 #include "runner/system/sandbox.h"
 
 namespace grading {

@@ -7,7 +7,7 @@
 
 #include <vector>
 
-#include "runner/results/grade.h"
+#include "grading/model/grade.h"
 
 namespace grading {
 

@@ -20,8 +20,8 @@
 #include "grading/gradebook/mark_sheets.h"
 #include "grading/gradebook/policy_rows.h"
 #include "grading/gradebook/student_grade.h"
+#include "grading/model/grade.h"
 #include "runner/catalog.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

@@ -5,9 +5,9 @@
 #ifndef RAFTLAB_GRADING_GRADEBOOK_COURSE_REMARKS_H_
 #define RAFTLAB_GRADING_GRADEBOOK_COURSE_REMARKS_H_
 
+#include "grading/model/grade.h"
 #include "grading/tables/remarks.h"
 #include "runner/catalog.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

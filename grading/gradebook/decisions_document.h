@@ -11,7 +11,7 @@
 
 #include "absl/status/statusor.h"
 #include "grading/gradebook/decisions.h"
-#include "runner/results/grade.h"
+#include "grading/model/grade.h"
 
 namespace grading {
 

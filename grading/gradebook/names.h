@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "grading/model/grade.h"
 #include "grading/students/people.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

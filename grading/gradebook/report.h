@@ -8,7 +8,7 @@
 
 #include "absl/time/time.h"
 #include "grading/gradebook/student_grade.h"
-#include "runner/results/grade.h"
+#include "grading/model/grade.h"
 
 namespace grading {
 

@@ -20,12 +20,12 @@
 #include "grading/gradebook/store.h"
 #include "grading/gradebook/student_grade.h"
 #include "grading/gradebook/team_links.h"
+#include "grading/model/grade.h"
 #include "grading/reports/class_summary.h"
 #include "grading/reports/columns.h"
 #include "grading/reports/graded_source.h"
 #include "grading/reports/secret_seeds.h"
 #include "runner/catalog.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

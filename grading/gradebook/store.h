@@ -31,9 +31,9 @@
 #include "grading/gradebook/free_days_order.h"
 #include "grading/gradebook/log_records.h"
 #include "grading/gradebook/stored_result.h"
+#include "grading/model/grade.h"
 #include "grading/submissions/intake.h"
 #include "grading/tables/text.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

@@ -16,8 +16,8 @@
 #include <string>
 #include <vector>
 
+#include "grading/model/grade.h"
 #include "grading/submissions/submissions.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

@@ -13,7 +13,7 @@
 
 #include "grading/gradebook/policy_rows.h"
 #include "grading/gradebook/stored_result.h"
-#include "runner/results/grade.h"
+#include "grading/model/grade.h"
 
 namespace grading {
 

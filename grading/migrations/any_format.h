@@ -13,7 +13,7 @@
 
 #include "absl/status/statusor.h"
 #include "grading/migrations/old_results.h"
-#include "runner/results/grade.h"
+#include "grading/model/grade.h"
 
 namespace grading {
 

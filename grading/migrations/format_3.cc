@@ -8,7 +8,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "runner/results/grade.h"
+#include "grading/model/grade.h"
 #include "runner/system/status_macros.h"
 
 namespace grading {

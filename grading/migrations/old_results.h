@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "grading/gradebook/stored_result.h"
-#include "runner/results/grade.h"
+#include "grading/model/grade.h"
 
 namespace grading {
 

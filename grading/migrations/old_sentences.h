@@ -6,7 +6,7 @@
 #ifndef RAFTLAB_GRADING_MIGRATIONS_OLD_SENTENCES_H_
 #define RAFTLAB_GRADING_MIGRATIONS_OLD_SENTENCES_H_
 
-#include "runner/results/grade.h"
+#include "grading/model/grade.h"
 
 namespace grading {
 

@@ -8,8 +8,8 @@
 #include <map>
 #include <string>
 
+#include "grading/model/grade.h"
 #include "grading/reports/export_record.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

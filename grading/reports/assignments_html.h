@@ -8,8 +8,8 @@
 
 #include <string>
 
+#include "grading/model/grade.h"
 #include "grading/reports/source_html.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

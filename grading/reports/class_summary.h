@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "grading/model/grade.h"
 #include "grading/reports/staff_commands.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "grading/model/grade.h"
 #include "grading/reports/export_record.h"
 #include "grading/tables/text.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

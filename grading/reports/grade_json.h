@@ -14,7 +14,7 @@
 
 #include <string>
 
-#include "runner/results/grade.h"
+#include "grading/model/grade.h"
 
 namespace grading {
 

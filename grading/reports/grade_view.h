@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "runner/results/grade.h"
+#include "grading/model/grade.h"
 
 namespace grading {
 

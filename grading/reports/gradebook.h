@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
+#include "grading/model/grade.h"
 #include "runner/course.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "grading/model/grade.h"
 #include "grading/reports/columns.h"
 #include "grading/reports/gradebook_cells.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

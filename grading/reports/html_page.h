@@ -12,8 +12,8 @@
 #include <string_view>
 #include <vector>
 
+#include "grading/model/grade.h"
 #include "grading/reports/grade_view.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

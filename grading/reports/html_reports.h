@@ -7,10 +7,10 @@
 
 #include <string>
 
+#include "grading/model/grade.h"
 #include "grading/reports/class_summary.h"
 #include "grading/reports/graded_source.h"
 #include "grading/reports/student_view.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

@@ -11,7 +11,7 @@
 
 #include <string>
 
-#include "runner/results/grade.h"
+#include "grading/model/grade.h"
 
 namespace grading {
 

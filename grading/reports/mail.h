@@ -10,10 +10,10 @@
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "grading/model/grade.h"
 #include "grading/reports/graded_source.h"
 #include "grading/reports/student_view.h"
 #include "grading/tables/text.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

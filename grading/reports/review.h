@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "grading/model/grade.h"
 #include "grading/reports/staff_commands.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

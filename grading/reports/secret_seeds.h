@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "runner/results/grade.h"
+#include "grading/model/grade.h"
 
 namespace grading {
 

@@ -10,7 +10,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "runner/results/grade.h"
+#include "grading/model/grade.h"
 
 namespace grading {
 

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "grading/model/grade.h"
 #include "grading/reports/secret_seeds.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

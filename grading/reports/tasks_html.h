@@ -7,8 +7,8 @@
 
 #include <string>
 
+#include "grading/model/grade.h"
 #include "grading/reports/class_summary.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "runner/results/grade.h"
+#include "grading/model/grade.h"
 
 namespace grading {
 

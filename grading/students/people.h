@@ -12,9 +12,9 @@
 #include <string>
 #include <vector>
 
+#include "grading/model/grade.h"
 #include "grading/students/directory.h"
 #include "grading/tables/text.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

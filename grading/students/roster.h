@@ -9,8 +9,8 @@
 #include <string_view>
 
 #include "absl/status/statusor.h"
+#include "grading/model/grade.h"
 #include "grading/tables/table.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

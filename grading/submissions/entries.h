@@ -16,8 +16,8 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
+#include "grading/model/grade.h"
 #include "grading/submissions/submissions.h"
-#include "runner/results/grade.h"
 #include "runner/system/sandbox.h"
 
 namespace grading {

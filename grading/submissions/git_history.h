@@ -7,9 +7,9 @@
 #define RAFTLAB_GRADING_SUBMISSIONS_GIT_HISTORY_H_
 
 #include "absl/status/statusor.h"
+#include "grading/model/grade.h"
 #include "grading/submissions/git.h"
 #include "grading/submissions/submissions.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "grading/model/grade.h"
 #include "grading/submissions/submissions.h"
 #include "runner/documents.h"
-#include "runner/results/grade.h"
 #include "runner/submit_note.h"
 #include "runner/system/sandbox.h"
 

@@ -16,7 +16,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
-#include "runner/results/grade.h"
+#include "grading/model/grade.h"
 #include "runner/solution/plan.h"
 #include "runner/source_set.h"
 #include "runner/system/sandbox.h"

@@ -13,8 +13,8 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "grading/model/grade.h"
 #include "grading/tables/text.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

@@ -10,11 +10,11 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "grading/model/grade.h"
 #include "grading/reports/export.h"
 #include "grading/reports/grade_json.h"
 #include "grading/reports/gradebook.h"
 #include "grading/reports/gradebook_csv.h"
-#include "runner/results/grade.h"
 #include "selftest/runner/some_results.h"
 
 namespace grading {

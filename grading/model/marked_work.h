@@ -2,8 +2,8 @@
 //
 // The part of a student's grade that graders read and mark by hand (docs/marks.md).
 
-#ifndef RAFTLAB_RUNNER_RESULTS_MARKED_WORK_H_
-#define RAFTLAB_RUNNER_RESULTS_MARKED_WORK_H_
+#ifndef RAFTLAB_GRADING_MODEL_MARKED_WORK_H_
+#define RAFTLAB_GRADING_MODEL_MARKED_WORK_H_
 
 #include <cstdint>
 #include <string>
@@ -81,4 +81,4 @@ BOOST_DESCRIBE_STRUCT(MarkedWork, (),
 
 }  // namespace grading
 
-#endif  // RAFTLAB_RUNNER_RESULTS_MARKED_WORK_H_
+#endif  // RAFTLAB_GRADING_MODEL_MARKED_WORK_H_

@@ -2,8 +2,8 @@
 //
 // A finding is a sentence about a submission, with its reader and its stages.
 
-#ifndef RAFTLAB_RUNNER_RESULTS_FINDING_H_
-#define RAFTLAB_RUNNER_RESULTS_FINDING_H_
+#ifndef RAFTLAB_GRADING_MODEL_FINDING_H_
+#define RAFTLAB_GRADING_MODEL_FINDING_H_
 
 #include <cstdint>
 #include <string>
@@ -75,4 +75,4 @@ struct labgob::EnumNames<grading::Audience> {
   static constexpr const auto& names = grading::kAudienceNames;
 };
 
-#endif  // RAFTLAB_RUNNER_RESULTS_FINDING_H_
+#endif  // RAFTLAB_GRADING_MODEL_FINDING_H_

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "runner/results/finding.h"
+#include "grading/model/finding.h"
 
 #include <algorithm>
 

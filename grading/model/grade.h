@@ -3,8 +3,8 @@
 // The report of one student's grade, and the reports of a class. All exporters (HTML, CSV, JUnit,
 // Gradescope, ...) start from these structs. grade_json.h describes their JSON.
 
-#ifndef RAFTLAB_RUNNER_RESULTS_GRADE_H_
-#define RAFTLAB_RUNNER_RESULTS_GRADE_H_
+#ifndef RAFTLAB_GRADING_MODEL_GRADE_H_
+#define RAFTLAB_GRADING_MODEL_GRADE_H_
 
 #include <cstdint>
 #include <optional>
@@ -12,9 +12,9 @@
 #include <string_view>
 #include <vector>
 
+#include "grading/model/finding.h"
+#include "grading/model/marked_work.h"
 #include "runner/results/assignment.h"
-#include "runner/results/finding.h"
-#include "runner/results/marked_work.h"
 #include "runner/results/marking.h"
 #include "runner/results/points.h"
 #include "runner/results/results.h"
@@ -286,4 +286,4 @@ struct labgob::EnumNames<grading::Standing> {
   static constexpr const auto& names = grading::kStandingNames;
 };
 
-#endif  // RAFTLAB_RUNNER_RESULTS_GRADE_H_
+#endif  // RAFTLAB_GRADING_MODEL_GRADE_H_
