@@ -70,7 +70,7 @@ def measure(raftlab: Path, state: Path, work: Path) -> tuple[str, float]:
         target = folder / "raft" / source.name
         if not target.exists() or target.read_bytes() != source.read_bytes():
             shutil.copyfile(source, target)
-    # No state is an arrival at a step, which would show the task in place of the failure (tools/runner/step_progress.h).
+    # No state is an arrival at a step, which would show the task in place of the failure (tools/runner/guide/step_progress.h).
     (folder / ".raftlab").mkdir(exist_ok=True)
     steps = json.loads((ROOT / f"handout/pages/steps/{stage}.json").read_text(encoding="utf-8"))
     (folder / f".raftlab/arrival-{stage}").write_text(f"{len(steps) + 1} -\n", encoding="utf-8")

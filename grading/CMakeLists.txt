@@ -64,6 +64,6 @@ endforeach()
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(FILTER sources EXCLUDE REGEX "(main|lend_command)[.]cc$")
 raftlab_library(grading SOURCES ${sources} DEPS gradebook known_bugs)
-raftlab_program(raftlab_staff "main.cc;lend_command.cc;../tools/runner/subcommands.cc;../tools/runner/tool.cc" grading command_line)
-raftlab_program(raftlab_reference "reference_main.cc;course_site.cc;../tools/runner/tool.cc" campaign command_line)
+raftlab_program(raftlab_staff "main.cc;lend_command.cc;../tools/runner/commands/subcommands.cc;../tools/runner/commands/tool.cc" grading command_line)
+raftlab_program(raftlab_reference "reference_main.cc;course_site.cc;../tools/runner/commands/tool.cc" campaign command_line)
 add_dependencies(raftlab_reference sim)  # the tests need it anyway, and it keeps all cores busy meanwhile

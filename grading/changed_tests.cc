@@ -10,7 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "grading/judge_version.h"
-#include "runner/source_set.h"
+#include "runner/solution/source_set.h"
 
 namespace grading {
 

@@ -10,7 +10,7 @@
 #include <string>
 
 #include "grading/course_site.h"
-#include "runner/tool.h"
+#include "runner/commands/tool.h"
 
 namespace grading {
 

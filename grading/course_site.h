@@ -13,7 +13,7 @@
 
 #include "absl/status/status.h"
 #include "runner/catalog.h"
-#include "runner/tool.h"
+#include "runner/commands/tool.h"
 
 namespace grading {
 

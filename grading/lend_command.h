@@ -12,7 +12,7 @@
 #ifndef RAFTLAB_GRADING_LEND_COMMAND_H_
 #define RAFTLAB_GRADING_LEND_COMMAND_H_
 
-#include "runner/tool.h"
+#include "runner/commands/tool.h"
 
 namespace grading {
 

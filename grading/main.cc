@@ -11,11 +11,11 @@
 #include "grading/course_option.h"
 #include "grading/lend_command.h"
 #include "grading/stage_build.h"
-#include "runner/commands.h"
-#include "runner/subcommands.h"
+#include "runner/commands/commands.h"
+#include "runner/commands/subcommands.h"
+#include "runner/commands/tool.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
-#include "runner/tool.h"
 
 namespace grading {
 namespace {

@@ -13,6 +13,7 @@
 #include "grading/course_option.h"
 #include "runner/campaign.h"
 #include "runner/catalog.h"
+#include "runner/commands/tool.h"
 #include "runner/results/json_report.h"
 #include "runner/results/junit_report.h"
 #include "runner/results/points_text.h"
@@ -20,7 +21,6 @@
 #include "runner/results/terminal.h"
 #include "runner/system/generated_files.h"
 #include "runner/system/status_macros.h"
-#include "runner/tool.h"
 
 namespace grading {
 namespace {

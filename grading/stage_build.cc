@@ -18,9 +18,9 @@
 #include "grading/reports/review.h"
 #include "grading/submissions/file_names.h"
 #include "grading/submissions/machine_faults.h"
-#include "runner/documents.h"
+#include "runner/commands/submit_note.h"
+#include "runner/documents/documents.h"
 #include "runner/results/terminal.h"
-#include "runner/submit_note.h"
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"
 

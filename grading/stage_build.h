@@ -14,7 +14,7 @@
 #include "absl/status/statusor.h"
 #include "grading/grade_one.h"
 #include "grading/submissions/student_build.h"
-#include "runner/isolation.h"
+#include "runner/feedback/isolation.h"
 
 namespace grading {
 

@@ -112,5 +112,5 @@ def sums_in(manifest: str) -> dict[str, str]:
 
 
 def is_folder_guide(path: Path) -> bool:
-    """Recognises a README for visitors of the repository. tools/runner/documents.cc looks for the same first line."""
+    """Recognises a README for visitors of the repository. tools/runner/documents/documents.cc looks for the same first line."""
     return path.stem == "README" and path.is_file() and read_text(path).startswith("<!-- Raftlab folder guide.")

@@ -14,7 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "grading/submissions/crypto.h"
-#include "runner/source_set.h"
+#include "runner/solution/source_set.h"
 #include "runner/system/files.h"
 #include "runner/system/process.h"
 #include "runner/system/run_limited.h"

@@ -15,7 +15,7 @@
 #include "grading/reports/html_reports.h"
 #include "grading/tables/folders.h"
 #include "labgob/json.h"
-#include "runner/documents.h"
+#include "runner/documents/documents.h"
 #include "runner/system/generated_files.h"
 #include "runner/system/output_file.h"
 #include "runner/system/status_macros.h"

@@ -12,7 +12,7 @@
 #include "grading/reports/line_diff.h"
 #include "grading/tables/folders.h"
 #include "grading/tables/text.h"
-#include "runner/documents.h"
+#include "runner/documents/documents.h"
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"
 

@@ -10,8 +10,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "grading/reports/html_page.h"
-#include "runner/document_pictures.h"
-#include "runner/limited_markdown.h"
+#include "runner/documents/document_pictures.h"
+#include "runner/documents/limited_markdown.h"
 
 #ifdef RAFTLAB_HAS_CMARK
 #include <cmark-gfm-extension_api.h>

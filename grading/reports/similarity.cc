@@ -12,7 +12,7 @@
 #include "grading/reports/csv_row.h"
 #include "grading/reports/export.h"
 #include "grading/tables/folders.h"
-#include "runner/source_set.h"
+#include "runner/solution/source_set.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
 #include "runner/system/status_macros.h"

@@ -14,7 +14,7 @@
 #include "grading/reports/markdown.h"
 #include "grading/reports/prism.js.h"
 #include "grading/reports/source.js.h"
-#include "runner/documents.h"
+#include "runner/documents/documents.h"
 #include "runner/system/plain_text.h"
 
 namespace grading {

@@ -2,7 +2,7 @@
 //
 // Finds the files that a student has added to a lab. They lie in the folders from which the lab's
 // listed files were taken, or in their subfolders. The build decides later which of them are needed
-// (runner/linking.h).
+// (runner/solution/linking.h).
 
 #ifndef RAFTLAB_GRADING_SUBMISSIONS_ADDED_FILES_H_
 #define RAFTLAB_GRADING_SUBMISSIONS_ADDED_FILES_H_

@@ -32,7 +32,7 @@ inline constexpr int kMostContents =
     1200;  // files with their content; more than kMostGatheredFiles
 inline constexpr int kDeepestFolder = 32;
 
-// kLargestFile, or more for a PDF or a picture (runner/documents.h).
+// kLargestFile, or more for a PDF or a picture (runner/documents/documents.h).
 int64_t LargestContentOf(std::string_view path);
 
 struct Entry {

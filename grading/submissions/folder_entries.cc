@@ -14,7 +14,7 @@
 #include "grading/submissions/entries.h"
 #include "grading/submissions/file_names.h"
 #include "grading/tables/text.h"
-#include "runner/documents.h"
+#include "runner/documents/documents.h"
 #include "runner/system/files.h"
 #include "runner/system/sort.h"
 #include "runner/system/status_macros.h"

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Finds the course's documents among a submission's entries (runner/documents.h). They are no part of
+// Finds the course's documents among a submission's entries (runner/documents/documents.h). They are no part of
 // the solution, so a new document alone runs no test.
 
 #ifndef RAFTLAB_GRADING_SUBMISSIONS_FOUND_DOCUMENTS_H_

@@ -14,9 +14,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "grading/submissions/student_build.h"
-#include "runner/isolation.h"
+#include "runner/feedback/isolation.h"
 #include "runner/solution/diagnostics.h"
-#include "runner/source_set.h"
+#include "runner/solution/source_set.h"
 #include "runner/system/status_macros.h"
 
 namespace grading {

@@ -21,7 +21,7 @@
 #include "grading/submissions/entries.h"
 #include "grading/submissions/entry_tree.h"
 #include "grading/submissions/intake.h"
-#include "runner/submit_note.h"
+#include "runner/commands/submit_note.h"
 
 namespace grading {
 

@@ -17,7 +17,7 @@
 #include "grading/submissions/plain_files.h"
 #include "grading/submissions/shared_units.h"
 #include "grading/submissions/suspicious.h"
-#include "runner/linking.h"
+#include "runner/solution/linking.h"
 #include "runner/solution/units.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"

@@ -18,7 +18,7 @@
 #include "absl/time/time.h"
 #include "grading/model/grade.h"
 #include "runner/solution/plan.h"
-#include "runner/source_set.h"
+#include "runner/solution/source_set.h"
 #include "runner/system/sandbox.h"
 
 namespace grading {

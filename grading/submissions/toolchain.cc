@@ -15,8 +15,8 @@
 #include "absl/time/clock.h"
 #include "grading/submissions/machine_faults.h"
 #include "grading/submissions/shared_files.h"
-#include "runner/linking.h"
 #include "runner/solution/diagnostics.h"
+#include "runner/solution/linking.h"
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"
 

@@ -12,7 +12,7 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "runner/solution/plan.h"
-#include "runner/source_set.h"
+#include "runner/solution/source_set.h"
 #include "runner/system/run_limited.h"
 #include "runner/system/sandbox.h"
 

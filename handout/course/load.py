@@ -138,7 +138,7 @@ def check_stage_order(stages: list[str], labs: list[Lab], place: str) -> None:
 
 def _check_stages(settings: Settings, labs: list[Lab]) -> None:
     check_stage_order(list(settings.shares), labs, "[stages]")
-    # The grader takes the reference of every lab below the graded one (SourceSetOf() in tools/runner/source_set.cc).
+    # The grader takes the reference of every lab below the graded one (SourceSetOf() in tools/runner/solution/source_set.cc).
     for lab in (lab for lab in labs if settings.raft == "reference" and lab.stages[0] in settings.shares):
         for below in sorted(set(lab.builds_on) - {"raft"}):
             raise Mistake(f'with raft = "ours", lab {lab.name} would also be graded on our {below}/; '

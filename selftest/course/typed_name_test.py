@@ -21,7 +21,7 @@ from handout.usage_error import COMMAND, UsageError, Verbatim, with_typed_name
 DIRECT_WRITERS = {"grading/export_command.cc", "grading/grade_class.cc", "grading/lend_command.cc",
                   "grading/migrations/unrecorded_reports.cc", "tools/runner/system/generated_files.cc",
                   "grading/stage_build.cc", "grading/gradebook/folder_lock.cc", "tools/command_line/arguments.cc",
-                  "tools/runner/replay_command.cc", "tools/runner/results/terminal.cc",
+                  "tools/runner/commands/replay_command.cc", "tools/runner/results/terminal.cc",
                   "tools/runner/solution/local_build.cc", "tools/serve/command/banner.cc", "tools/serve/say.cc"}
 
 

@@ -2,10 +2,10 @@
 //
 // The documents of a course: `./lab submit` packs them, and the grader takes them.
 
-#include "runner/documents.h"
+#include "runner/documents/documents.h"
 
 #include "grading/submissions/crypto.h"
-#include "runner/submit_documents.h"
+#include "runner/commands/submit_documents.h"
 #include "selftest/grading/intake_fixture.h"
 
 namespace grading {
@@ -110,7 +110,8 @@ TEST_F(DocumentsTest, OurUnchangedReadmeIsNotTheStudentsWork) {
   const std::string unchanged = "README.md is unchanged since it was handed out.";
   Write("ada/README.md",
         ReadTextFile(RAFTLAB_SOURCE_DIR "/tools/install/folder/files/README.md").value());
-  EXPECT_EQ(Design(), unchanged) << "add the new digest to kReadmes in tools/runner/documents.cc";
+  EXPECT_EQ(Design(), unchanged)
+      << "add the new digest to kReadmes in tools/runner/documents/documents.cc";
   EXPECT_THAT(Submit(), HasSubstr(unchanged));
   Write("ada/README.md", "A handout.\n");
   EXPECT_EQ(Design(), "README.md");

@@ -8,7 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/str_split.h"
-#include "runner/document_pictures.h"
+#include "runner/documents/document_pictures.h"
 
 namespace grading {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "grading/submissions/file_names.h"
 #include "grading/submissions/plain_files.h"
-#include "runner/submit_note.h"
+#include "runner/commands/submit_note.h"
 #include "selftest/grading/intake_fixture.h"
 
 namespace grading {

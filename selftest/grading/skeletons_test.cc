@@ -3,7 +3,7 @@
 // The grader recognises the skeleton of every stage, guided or bare.
 
 #include "runner/solution/outline.h"
-#include "runner/source_set.h"
+#include "runner/solution/source_set.h"
 #include "runner/system/files.h"
 #include "selftest/grading/intake_fixture.h"
 

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "runner/linking.h"
+#include "runner/solution/linking.h"
 
 #include <map>
 

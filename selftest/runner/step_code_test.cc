@@ -1,11 +1,11 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "runner/step_code.h"
+#include "runner/guide/step_code.h"
 
 #include "absl/strings/str_cat.h"
 #include "gtest/gtest.h"
-#include "runner/defined_functions.h"
-#include "runner/story_warnings.h"
+#include "runner/feedback/story_warnings.h"
+#include "runner/guide/defined_functions.h"
 
 namespace grading {
 namespace {

@@ -59,10 +59,10 @@ struct Request {
   bool fork = true;
   bool check_determinism = false;
   bool explain = false;
-  bool lists_shared_variables = false;  // for tools/runner/grader_check.h
+  bool lists_shared_variables = false;  // for tools/runner/feedback/grader_check.h
   bool lists_messages = false;          // likewise
   bool finds_wrong_write = false;
-  bool prints_evidence = false;  // for tools/runner/report_additions.h
+  bool prints_evidence = false;  // for tools/runner/feedback/report_additions.h
   bool prints_story = false;     // in place of the log and the report, for the lab pages
   std::optional<uint64_t> expected_hash;
 

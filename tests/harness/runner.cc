@@ -349,7 +349,7 @@ bool TakeRacesFlag(std::vector<std::string>* arguments) {
   return true;
 }
 
-// Such a test checks one step of a lab page, and is not graded (tools/runner/guided_steps.h).
+// Such a test checks one step of a lab page, and is not graded (tools/runner/guide/guided_steps.h).
 bool IsStepCheck(const LabTest& test) {
   const bool has_step_suite = test.about.name.starts_with("Step" + test.about.stage + ".");
   return has_step_suite && test.about.points == 0 && test.file.ends_with("_steps_test.cc");

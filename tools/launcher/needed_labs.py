@@ -25,8 +25,8 @@ _LAST_RUNS = {"failed": [str], "reported": {"test": str, "strategy": str},
               "stages": [{"name": str, "points": (int, float), "possible": (int, float), "seeds": int, "code": str}]}
 _REACHED_STEPS = [{"rung": {"stage": str, "number": int, "steps": int, "title": str}, "code": str}]  # missing up to 0.18.0
 _STEPS = [{"title": str, "text": [TEXT]}]
-_PASSED_STEPS = [{"title": str}]  # tools/runner/passed_steps.h
-_LAST_MISTAKES = [{"lab": str, "code": str}]  # tools/runner/last_mistakes.h
+_PASSED_STEPS = [{"title": str}]  # tools/runner/guide/passed_steps.h
+_LAST_MISTAKES = [{"lab": str, "code": str}]  # tools/runner/feedback/last_mistakes.h
 
 
 def stage_named(workspace: Workspace, line: CommandLine) -> str:
@@ -91,7 +91,7 @@ def of_service(workspace: Workspace, line: CommandLine) -> list[str]:
 
 
 def read_last_runs(root: Path) -> dict[str, Any]:
-    """tools/runner/last_runs.h explains the file. Without a readable one, nothing has run yet."""
+    """tools/runner/feedback/last_runs.h explains the file. Without a readable one, nothing has run yet."""
     path = progress_folder(root) / "last.json"
     last: dict[str, Any] | None = _read_optional(path, _LAST_RUNS)
     if last is None and path.exists():
@@ -105,7 +105,7 @@ def _report_unreadable(path: Path) -> None:
 
 
 def read_reached_steps(root: Path) -> dict[str, dict[str, Any]]:
-    """Returns the furthest step of each unfinished stage (tools/runner/guided_steps.h)."""
+    """Returns the furthest step of each unfinished stage (tools/runner/guide/guided_steps.h)."""
     positions = read_last_runs(root).get("rungs", [])
     found = {}
     for reached in positions if has_shape(positions, _REACHED_STEPS) else []:
@@ -124,7 +124,7 @@ def has_passed_all_steps(root: Path, stage: str) -> bool:
 
 
 def read_steps(root: Path, stage: str) -> list[dict[str, Any]]:
-    """Returns the table of tools/runner/steps.h. It is empty if the stage has none, or one that the tool refuses."""
+    """Returns the table of tools/runner/guide/steps.h. It is empty if the stage has none, or one that the tool refuses."""
     return _read_optional(root / f"handout/pages/steps/{stage}.json", _STEPS) or []
 
 

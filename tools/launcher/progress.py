@@ -1,7 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """The student's recorded points and steps. They are in .raftlab/ beside the code, so they survive each rebuild.
 
-The tool writes them (tools/runner/last_runs.h).
+The tool writes them (tools/runner/feedback/last_runs.h).
 """
 
 import base64
@@ -33,7 +33,7 @@ def keep_progress(work: Path, root: Path) -> None:
 
 
 def remember_new_stage(work: Path, stage: str, digest_of_code: str, files: Mapping[Path, bytes]) -> None:
-    """With the digest and the files, `test` can tell which step the student has not begun (tools/runner/step_progress.h)."""
+    """With the digest and the files, `test` can tell which step the student has not begun (tools/runner/guide/step_progress.h)."""
     arrival = work / PROGRESS / f"arrival-{stage}"
     # In base64, the copies stay out of the student's searches.
     copies = [{"path": path.relative_to(work).as_posix(), "text": {"base64": base64.b64encode(text).decode()}}

@@ -17,17 +17,13 @@ if(RAFTLAB_CMARK_HEADERS AND RAFTLAB_CMARK)
 endif()
 
 # The library campaign runs tests and counts points. README's first command waits for no other part of the tool.
-file(GLOB commands RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_command.cc coverage/*.cc)
-list(APPEND commands step_progress.cc earlier_stages.cc grader_check.cc isolation.cc guided_steps.cc last_runs.cc report_additions.cc steps.cc
-     step_advice.cc step_code.cc defined_functions.cc passed_steps.cc story_warnings.cc
-     last_mistakes.cc document_pictures.cc documents.cc limited_markdown.cc sanitizer_request.cc
-     submit_documents.cc submit_note.cc submit_trial.cc test_output.cc system/namespace_filter.cc
-     system/run_limited.cc system/sandbox.cc)
-file(GLOB solution RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS solution/*.cc)
-list(APPEND solution linking.cc source_set.cc)
-list(REMOVE_ITEM solution solution/main.cc)
-file(GLOB sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc results/*.cc system/*.cc)
-list(REMOVE_ITEM sources ${commands} ${solution} tool.cc subcommands.cc main.cc)
+file(GLOB commands CONFIGURE_DEPENDS commands/*.cc coverage/*.cc documents/*.cc feedback/*.cc guide/*.cc
+     system/namespace_filter.cc system/run_limited.cc system/sandbox.cc)
+list(FILTER commands EXCLUDE REGEX "/(main|subcommands|tool)[.]cc$")
+file(GLOB solution CONFIGURE_DEPENDS solution/*.cc)
+list(FILTER solution EXCLUDE REGEX "/main[.]cc$")
+file(GLOB sources CONFIGURE_DEPENDS *.cc results/*.cc system/*.cc)
+list(REMOVE_ITEM sources ${commands})
 raftlab_library(campaign SOURCES ${sources}
   DEPS labgob_json absl::strings absl::str_format absl::status absl::statusor absl::time pugixml::pugixml ${CMAKE_DL_LIBS})
 target_include_directories(campaign PUBLIC ..)
@@ -58,7 +54,7 @@ target_compile_definitions(runner PRIVATE RAFTLAB_CXX_COMPILER="${CMAKE_CXX_COMP
 target_compile_options(campaign PUBLIC ${raftlab_quick_to_compile} $<$<CONFIG:Release>:-g0>)
 
 # tool.cc is in no library, so that a build of a solution does not wait for command_line.
-raftlab_program(raftlab "main.cc;subcommands.cc;tool.cc" runner command_line)
+raftlab_program(raftlab "commands/main.cc;commands/subcommands.cc;commands/tool.cc" runner command_line)
 
 # ./lab linearize; apart, since lab 2 does without it.
 file(GLOB sources CONFIGURE_DEPENDS linearize/*.cc)

@@ -107,7 +107,7 @@ def _enter(workspace: Workspace, line: CommandLine) -> tuple[Workspace, CommandL
 
 
 def _leave_notes_for_test(record: Record, course: Published | None, labs: list[Lab]) -> None:
-    """`test` needs them for the commands that it suggests (tools/runner/test_output.cc)."""
+    """`test` needs them for the commands that it suggests (tools/runner/commands/test_output.cc)."""
     os.environ["RAFTLAB_CURRENT_STAGE"] = record.stage
     if course is None:
         os.environ["RAFTLAB_AFTER_STAGE"] = advice_after(record)

@@ -133,7 +133,7 @@ def try_browser(environment: Environment) -> Finding:
 
 
 def _ask_tool(workspace: Workspace) -> dict[str, str]:
-    """Returns the fields of tools/runner/doctor_command.cc, or {} if the programs are not built."""
+    """Returns the fields of tools/runner/commands/doctor_command.cc, or {} if the programs are not built."""
     builds = [workspace.ready, (workspace.installer or workspace.root) / "build" / RELEASE]
     for build in filter(None, builds):
         if (build / "tests/node_host").exists():

@@ -7,7 +7,7 @@
 
 #include <string>
 
-#include "runner/linking.h"
+#include "runner/solution/linking.h"
 #include "runner/solution/outline.h"
 #include "runner/solution/source_tree.h"
 

@@ -14,10 +14,10 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "runner/linking.h"
+#include "runner/solution/linking.h"
+#include "runner/solution/source_set.h"
 #include "runner/solution/source_tree.h"
 #include "runner/solution/units.h"
-#include "runner/source_set.h"
 
 namespace grading {
 

@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "runner/solution/outline.h"
-#include "runner/source_set.h"
+#include "runner/solution/source_set.h"
 
 namespace grading {
 

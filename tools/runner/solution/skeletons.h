@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Recognises a file that the student has not touched. Its stubs lose against the student's own
-// definitions in another file (runner/linking.h).
+// definitions in another file (runner/solution/linking.h).
 
 #ifndef RAFTLAB_RUNNER_SOLUTION_SKELETONS_H_
 #define RAFTLAB_RUNNER_SOLUTION_SKELETONS_H_
