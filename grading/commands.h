@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "grading/model/runner_names.h"
 #include "grading/submissions/crypto.h"
 #include "runner/campaign.h"
 #include "runner/catalog.h"

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "grading/model/runner_names.h"
 #include "runner/catalog.h"
 #include "runner/commands/tool.h"
 

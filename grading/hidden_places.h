@@ -7,6 +7,7 @@
 
 #include <string>
 
+#include "grading/model/runner_names.h"
 #include "runner/catalog.h"
 
 namespace grading {

@@ -12,6 +12,7 @@
 #ifndef RAFTLAB_GRADING_LEND_COMMAND_H_
 #define RAFTLAB_GRADING_LEND_COMMAND_H_
 
+#include "grading/model/runner_names.h"
 #include "runner/commands/tool.h"
 
 namespace grading {

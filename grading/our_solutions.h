@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "grading/model/runner_names.h"
 #include "runner/results/results.h"
 
 namespace grading {

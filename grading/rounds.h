@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "grading/model/runner_names.h"
 #include "grading/time_budget.h"
 #include "runner/campaign.h"
 

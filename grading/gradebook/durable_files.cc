@@ -10,6 +10,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "grading/model/runner_names.h"
 #include "grading/tables/folders.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"

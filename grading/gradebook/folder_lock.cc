@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "grading/model/runner_names.h"
 #include "runner/system/output_file.h"
 #include "runner/system/plain_text.h"
 

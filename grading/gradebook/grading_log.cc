@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "command_line/shell_word.h"
 #include "grading/gradebook/durable_files.h"
+#include "grading/model/runner_names.h"
 #include "labgob/json.h"
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"

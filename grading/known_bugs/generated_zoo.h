@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "grading/model/runner_names.h"
 #include "runner/catalog.h"
 
 namespace grading {

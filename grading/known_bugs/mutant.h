@@ -18,6 +18,7 @@
 
 #include "absl/status/statusor.h"
 #include "grading/known_bugs/header.h"
+#include "grading/model/runner_names.h"
 #include "runner/labs.h"
 
 namespace grading {

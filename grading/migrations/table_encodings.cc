@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "grading/model/runner_names.h"
 #include "grading/tables/table.h"
 #include "grading/tables/text.h"
 #include "runner/system/files.h"

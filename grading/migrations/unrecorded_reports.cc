@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "grading/model/runner_names.h"
 #include "grading/tables/folders.h"
 #include "runner/system/files.h"
 #include "runner/system/generated_files.h"

@@ -11,6 +11,7 @@
 
 #include <boost/describe.hpp>
 
+#include "grading/model/runner_names.h"
 #include "runner/results/marking.h"
 
 namespace grading {

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "grading/model/runner_names.h"
 #include "runner/results/assignment.h"
 
 namespace grading {

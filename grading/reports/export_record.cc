@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "grading/model/runner_names.h"
 #include "labgob/json.h"
 #include "runner/system/status_macros.h"
 

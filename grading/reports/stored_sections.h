@@ -6,6 +6,7 @@
 #ifndef RAFTLAB_GRADING_REPORTS_STORED_SECTIONS_H_
 #define RAFTLAB_GRADING_REPORTS_STORED_SECTIONS_H_
 
+#include "grading/model/runner_names.h"
 #include "runner/results/results.h"
 
 namespace grading {

@@ -2,6 +2,7 @@
 
 #include "grading/students/worksheet.h"
 
+#include "grading/model/runner_names.h"
 #include "grading/students/titles.h"
 #include "runner/system/status_macros.h"
 

@@ -10,6 +10,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "grading/model/runner_names.h"
 #include "grading/tables/text.h"
 #include "runner/system/sandbox.h"
 

@@ -19,6 +19,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "grading/model/runner_names.h"
 #include "runner/seed_plan.h"
 #include "runner/seeds.h"
 #include "runner/system/files.h"

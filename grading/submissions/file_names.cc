@@ -9,6 +9,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_replace.h"
+#include "grading/model/runner_names.h"
 #include "grading/tables/patterns.h"
 #include "grading/tables/text.h"
 #include "runner/labs.h"

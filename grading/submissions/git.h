@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "grading/model/runner_names.h"
 #include "runner/system/run_limited.h"
 #include "runner/system/sandbox.h"
 

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "absl/status/status.h"
+#include "grading/model/runner_names.h"
 #include "runner/catalog.h"
 #include "runner/system/sandbox.h"
 

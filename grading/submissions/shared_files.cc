@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "absl/cleanup/cleanup.h"
+#include "grading/model/runner_names.h"
 #include "runner/system/files.h"
 
 namespace grading {

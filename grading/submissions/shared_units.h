@@ -8,6 +8,7 @@
 #include <map>
 #include <string>
 
+#include "grading/model/runner_names.h"
 #include "runner/solution/plan.h"
 
 namespace grading {

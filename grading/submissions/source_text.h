@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "absl/functional/function_ref.h"
+#include "grading/model/runner_names.h"
 #include "runner/solution/skeletons.h"
 #include "runner/solution/tokens.h"
 

@@ -11,6 +11,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "grading/model/runner_names.h"
 #include "runner/solution/plan.h"
 #include "runner/solution/source_set.h"
 #include "runner/system/run_limited.h"

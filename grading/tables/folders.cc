@@ -12,6 +12,7 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
+#include "grading/model/runner_names.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
 #include "runner/system/status_macros.h"

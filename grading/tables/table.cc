@@ -9,6 +9,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "grading/model/runner_names.h"
 #include "runner/system/csv.h"
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"

@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "grading/model/runner_names.h"
 #include "labgob/json.h"
 #include "runner/system/plain_text.h"
 

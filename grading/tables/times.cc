@@ -14,6 +14,7 @@
 #include "absl/time/civil_time.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "grading/model/runner_names.h"
 #include "grading/tables/date_words.h"
 #include "grading/tables/patterns.h"
 #include "grading/tables/text.h"

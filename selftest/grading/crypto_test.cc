@@ -12,6 +12,7 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/escaping.h"
+#include "grading/model/runner_names.h"
 #include "runner/seed_plan.h"
 #include "runner/seeds.h"
 

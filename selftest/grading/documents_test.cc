@@ -4,6 +4,7 @@
 
 #include "runner/documents/documents.h"
 
+#include "grading/model/runner_names.h"
 #include "grading/submissions/crypto.h"
 #include "runner/commands/submit_documents.h"
 #include "selftest/grading/intake_fixture.h"

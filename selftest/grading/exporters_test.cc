@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
+#include "grading/model/runner_names.h"
 #include "runner/results/json_report.h"
 #include "runner/results/junit_report.h"
 #include "selftest/grading/some_class.h"

@@ -2,6 +2,7 @@
 //
 // The grader recognises the skeleton of every stage, guided or bare.
 
+#include "grading/model/runner_names.h"
 #include "runner/solution/outline.h"
 #include "runner/solution/source_set.h"
 #include "runner/system/files.h"

@@ -7,6 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "grading/model/runner_names.h"
 #include "runner/labs.h"
 #include "runner/system/files.h"
 

@@ -10,7 +10,7 @@
 #include "runner/coverage/situations.h"
 #include "runner/system/files.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 TEST(Coverage, NamesTheUnreachedSituationsOfTheTestedStages) {
@@ -44,4 +44,4 @@ TEST(Coverage, ShowsTheBeginningOfEachBlockThatNeverRan) {
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

@@ -14,7 +14,7 @@
 #include "runner/results/points_text.h"
 #include "selftest/runner/some_results.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 constexpr sim::Conduct kSaveTerm{"save-term", Verdict::kSafety, "2C", "", ""};
@@ -42,7 +42,7 @@ class DeductionsTest : public testing::Test {
 
   // The run has broken the excused rules, and then `end`, unless that is null.
   void Break(size_t test, size_t seed, RuleList excused, const sim::Rule* end = nullptr) {
-    std::vector<grading::Run> parts;
+    std::vector<runner::Run> parts;
     if (end != nullptr) excused.push_back(end);
     for (const sim::Rule* rule : excused) {
       parts.push_back(MakeRun(tests_[test].name, seed, rule->verdict));
@@ -53,7 +53,7 @@ class DeductionsTest : public testing::Test {
       parts.back().is_excused = true;
     }
     parts.back().is_excused = end == nullptr;
-    grading::Run& run = results_[test].runs[seed - 1] = parts.front();
+    runner::Run& run = results_[test].runs[seed - 1] = parts.front();
     run.behind.assign(parts.begin() + 1, parts.end());
   }
   void BreakInBoth(size_t test, const RuleList& excused, const sim::Rule* end = nullptr) {
@@ -66,7 +66,7 @@ class DeductionsTest : public testing::Test {
 
   ScoringPolicy way_ = ScoringPolicy::kByShare;
   const Stage stage_ = {.name = "2C", .lab = "2", .percent = 100};
-  std::vector<grading::Test> tests_;
+  std::vector<runner::Test> tests_;
   std::vector<TestResult> results_;
 };
 
@@ -85,7 +85,7 @@ class ByMistakeTest : public DeductionsTest {
 TEST_F(ByMistakeTest, ARunEndsAtARuleThatIsNoConductInThisCounting) {
   constexpr sim::Conduct kRepeat{"raft.snapshot-order.repeat", Verdict::kContract, "2C", "", ""};
   BreakInBoth(0, {&kSaveTerm, &kRepeat, &kSaveVote}, &kSameEntry);
-  for (grading::Run& run : results_[0].runs) run = AsCountedByMistake(run);
+  for (runner::Run& run : results_[0].runs) run = AsCountedByMistake(run);
   EXPECT_EQ(Score().tests[0].points, 0);
   EXPECT_EQ(Score().points, 90);
 }
@@ -298,4 +298,4 @@ TEST_F(ByMistakeTest, PricesAddUpAndAnotherMistakeNeverGainsPoints) {
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

@@ -6,7 +6,7 @@
 
 #include "runner/solution/tool_runs.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 TEST(Diagnostics, TheOutputEndsWithTheFirstErrorAndItsCode) {
@@ -39,4 +39,4 @@ TEST(MachineTrouble, ASignalDiffersFromAnExitCode) {
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

@@ -14,7 +14,7 @@
 
 #include "runner/system/files.h"
 
-namespace grading {
+namespace runner {
 
 class FolderFixture : public ::testing::Test {
  protected:
@@ -37,6 +37,6 @@ class FolderFixture : public ::testing::Test {
       ("raftlab-test." + std::to_string(getpid()));
 };
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_SELFTEST_RUNNER_FOLDER_FIXTURE_H_

@@ -8,7 +8,7 @@
 
 #include "selftest/runner/folder_fixture.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 class GeneratedFilesTest : public FolderFixture {
@@ -63,4 +63,4 @@ TEST_F(GeneratedFilesTest, OnlyAnUnchangedFileIsRemoved) {
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

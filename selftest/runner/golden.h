@@ -13,7 +13,7 @@
 
 #include <gtest/gtest.h>
 
-namespace grading {
+namespace runner {
 
 // Expects `text` to equal the content of RAFTLAB_GOLDENS/`name`.
 inline void ExpectGolden(const std::string& name, const std::string& text) {
@@ -30,6 +30,6 @@ inline void ExpectGolden(const std::string& name, const std::string& text) {
                                 << "; if it should, run this test with RAFTLAB_UPDATE_GOLDENS=1";
 }
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_SELFTEST_RUNNER_GOLDEN_H_

@@ -7,7 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace grading {
+namespace runner {
 namespace {
 
 namespace lin = linearizability;
@@ -144,4 +144,4 @@ TEST(HistoryJson, TheFirstLineNamesTheModel) {
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

@@ -9,7 +9,7 @@
 
 #include "runner/linearize/history_json.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 namespace lin = linearizability;
@@ -101,4 +101,4 @@ TEST(HistoryPlain, TheFirstLineNamesTheModel) {
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

@@ -11,7 +11,7 @@
 #include "absl/strings/str_replace.h"
 #include "runner/linearize/linearize.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 using testing::HasSubstr;
@@ -225,4 +225,4 @@ TEST(JepsenHistory, DamagedFilesGetAVerdictOrASentence) {
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

@@ -11,7 +11,7 @@
 #include "absl/strings/str_replace.h"
 #include "selftest/runner/folder_fixture.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 namespace fs = std::filesystem;
@@ -81,4 +81,4 @@ TEST_F(LabsTest, AMistakeIsNamedWithItsPlace) {
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

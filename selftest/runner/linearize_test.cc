@@ -9,7 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 namespace lin = linearizability;
@@ -109,4 +109,4 @@ TEST(Linearize, WhatIsWrongIsSaid) {
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

@@ -7,7 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace grading {
+namespace runner {
 namespace {
 
 using ::testing::ElementsAre;
@@ -135,4 +135,4 @@ TEST(DependenciesTest, NamesMayHaveSpaces) {
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace grading {
+namespace runner {
 namespace {
 
 using ::testing::ElementsAre;
@@ -95,4 +95,4 @@ TEST(NamesTest, FindTestWantsOne) {
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

@@ -10,7 +10,7 @@
 
 #include "selftest/runner/folder_fixture.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 class OutputFileTest : public FolderFixture {
@@ -67,4 +67,4 @@ TEST_F(OutputFileTest, MakesFolders) {
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

@@ -6,7 +6,7 @@
 
 #include "labgob/json.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 constexpr char kBad[] = "\xEF\xBF\xBD";  // U+FFFD
@@ -68,4 +68,4 @@ TEST(PlainTextTest, Numbers) {
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

@@ -8,7 +8,7 @@
 #include "runner/results/points_text.h"
 #include "selftest/runner/some_results.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 constexpr Verdict kFault = Verdict::kFrameworkFault;
@@ -27,7 +27,7 @@ TEST(PointsTest, TheFactorFollowsThePassRate) {
 
 TEST(PointsTest, TheTextNamesLostAndOpenPoints) {
   const std::vector<Stage> stages = {{.name = "2A", .lab = "2", .percent = 100}};
-  std::vector<grading::Test> tests;
+  std::vector<runner::Test> tests;
   for (const char* name : {"A.a", "A.b", "A.c", "A.d"}) tests.push_back(MakeTest(name, "2A"));
   Results results = MakeResults({MakeResult("A.a", "2A", {kPass, kPass}),
                                  MakeResult("A.b", "2A", {kPass, Verdict::kLiveness})});
@@ -99,7 +99,7 @@ TEST(PointsTest, StagesAndLabsSumUp) {
 }
 
 TEST(PointsTest, AFullScoreIsExactly100WithAnyWeights) {
-  std::vector<grading::Test> tests;
+  std::vector<runner::Test> tests;
   std::vector<TestResult> results;
   for (int count = 1; count <= 40; ++count) {
     const std::string name = "Raft2A.Test" + std::to_string(count);
@@ -147,4 +147,4 @@ TEST(PointsTest, HalfOfTheRunsIsEnough) {
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

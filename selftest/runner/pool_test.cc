@@ -11,7 +11,7 @@
 
 #include "selftest/runner/folder_fixture.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 using ::testing::HasSubstr;
@@ -33,7 +33,7 @@ class PoolTest : public FolderFixture {
     options_.program = FAKE_TESTS;
     Pool pool(
         options_, jobs,
-        [&](grading::Run run) {
+        [&](runner::Run run) {
           const uint64_t seed = run.seed;
           EXPECT_TRUE(runs_.emplace(seed, std::move(run)).second) << "twice: seed " << seed;
         },
@@ -42,7 +42,7 @@ class PoolTest : public FolderFixture {
   }
 
   PoolOptions options_ = {.program = FAKE_TESTS, .jobs = 2};
-  std::map<uint64_t, grading::Run> runs_;
+  std::map<uint64_t, runner::Run> runs_;
 };
 
 TEST_F(PoolTest, RunsWhatIsWantedThen) {
@@ -124,4 +124,4 @@ TEST_F(PoolTest, GivesUpOnAWorkerThatNeverWorks) {
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

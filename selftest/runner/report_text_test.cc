@@ -8,7 +8,7 @@
 #include "runner/results/causes.h"
 #include "selftest/runner/some_results.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 using ::testing::HasSubstr;
@@ -77,7 +77,7 @@ TEST(ReportTextTest, OneCauseIsOneReport) {
 TEST(CausesTest, TheRuleAndThePlaceDecideAndNotTheWords) {
   const Verdict fails = Verdict::kSafety;
   Results results = MakeResults({MakeResult("Raft2A.X", "2A", {fails, fails, fails})});
-  std::vector<grading::Run>& runs = results.tests[0].runs;
+  std::vector<runner::Run>& runs = results.tests[0].runs;
   runs[0].rule.id = runs[1].rule.id = "raft.one-vote";
   runs[1].message = "other words";
   runs[2].rule.id = "raft.one-leader";
@@ -226,4 +226,4 @@ lab 2: 14.2%
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

@@ -27,7 +27,7 @@
 #include "runner/system/process.h"
 #include "runner/system/run_limited.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 using ::testing::AnyOf;
@@ -297,4 +297,4 @@ TEST(FindSandbox, SaysWhyThereIsNone) {
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

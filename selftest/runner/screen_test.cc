@@ -17,7 +17,7 @@
 #include "runner/campaign.h"
 #include "selftest/runner/some_results.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 using testing::HasSubstr;
@@ -39,7 +39,7 @@ TestResult BrokenBy(const std::string& name, const std::string& stage, Verdict v
 
 std::string ScreenOf(const std::vector<TestResult>& results,
                      const std::vector<sim::StoryEvent>& story = {}) {
-  std::vector<grading::Test> tests;
+  std::vector<runner::Test> tests;
   tests.reserve(results.size());
   for (const TestResult& result : results) tests.push_back(result.test);
   const std::vector<Stage> stages = {{.name = "2A", .lab = "2"}, {.name = "2B", .lab = "2"}};
@@ -137,7 +137,7 @@ TEST(ScreenTest, FortyLongReportsLeaveOneStoryOnTheScreen) {
 }
 
 TEST(StoryTest, TellsThePinnedFactAndLeavesTheRestToTheReport) {
-  const grading::Run run = {
+  const runner::Run run = {
       .sections = {{Part::kHeadline, "at 0.5 s of virtual time", {"safety: Raft2A.One, seed 1"}},
                    {Part::kMessage, "", {"n0 is wrong.", "It must be right."}},
                    {Part::kFacts, "seen", {"n1 told it so.", "n2 is down."}, {0}},
@@ -250,4 +250,4 @@ TEST(FloodWatchTest, NeedsSeveralLongRunsAndABrokenBudget) {
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

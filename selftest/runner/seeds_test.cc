@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace grading {
+namespace runner {
 namespace {
 
 using ::testing::ElementsAre;
@@ -47,4 +47,4 @@ TEST(SeedsTest, Jobs) {
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

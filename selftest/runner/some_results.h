@@ -12,7 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "runner/results/results.h"
 
-namespace grading {
+namespace runner {
 
 inline constexpr Verdict kPass = Verdict::kPass;
 
@@ -65,6 +65,6 @@ inline Results MakeResults(std::vector<TestResult> tests) {
   return results;
 }
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_SELFTEST_RUNNER_SOME_RESULTS_H_

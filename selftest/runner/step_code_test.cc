@@ -7,7 +7,7 @@
 #include "runner/feedback/story_warnings.h"
 #include "runner/guide/defined_functions.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 const Texts kStubs = {{"toy/toy.cc", R"(namespace toy {
@@ -112,7 +112,7 @@ TEST(StoryWarnings, OnlyThoseInAFunctionOfTheStoryArePrinted) {
                                              "toy/toy.cc:6: assignment"};
   const std::string in_vote =
       "toy/toy.cc:3: warning: parentheses\ntoy/toy.cc:2: warning: unused n [-Wunused-variable]\n";
-  const auto rows_for = [&](const grading::Run& run, const sim::StoryEvent& event) {
+  const auto rows_for = [&](const runner::Run& run, const sim::StoryEvent& event) {
     return WarningRowsFor(run, {event}, warnings, files);
   };
   EXPECT_EQ(rows_for({}, {.handler = "Vote"}), in_vote);
@@ -127,4 +127,4 @@ TEST(StoryWarnings, OnlyThoseInAFunctionOfTheStoryArePrinted) {
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

@@ -9,7 +9,7 @@
 
 #include "runner/system/files.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 TEST(Suspects, AreInEachFailedRunAndInFewPassedRuns) {
@@ -49,7 +49,7 @@ TEST(Suspects, TheRarestLineComesFirstEvenIfOnlyItsBranchIsRare) {
 }
 
 TEST(Suspects, OneStepOnSeveralServersCountsOnce) {
-  const grading::Run first{.test = "Toy9A.X", .seed = 1}, second{.test = "Toy9A.X", .seed = 2};
+  const runner::Run first{.test = "Toy9A.X", .seed = 1}, second{.test = "Toy9A.X", .seed = 2};
   std::vector<DiagnosedRun> failed = {{&second, "The boot of n1."}, {&first, "The boot of n2."}};
   EXPECT_EQ(StepsText(failed, "mix"), "");
   failed.insert(failed.begin(), {{&first, ""}, {&first, "The vote."}});
@@ -61,10 +61,10 @@ TEST(Suspects, OneStepOnSeveralServersCountsOnce) {
 }
 
 TEST(Suspects, ASingleStepDiffersFromNoOther) {
-  const grading::Run run{.test = "Toy9A.X", .seed = 1};
+  const runner::Run run{.test = "Toy9A.X", .seed = 1};
   EXPECT_THAT(StepsText({{&run, ""}, {&run, "The vote."}}, "mix"),
               testing::StartsWith("Only some reports have a \"where to look\".\n  in 1 of 2 "));
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner

@@ -9,7 +9,7 @@
 #include <algorithm>
 #include <vector>
 
-namespace grading {
+namespace runner {
 
 // Returns the candidates with the lowest rank, in their given order. `rank_of` returns an ordered
 // value, usually a tuple of facts. A hash or a position in the alphabet is not a fact.
@@ -24,6 +24,6 @@ std::vector<Candidate> BestMatches(std::vector<Candidate> candidates, const Rank
   return candidates;
 }
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_BEST_MATCH_H_

@@ -27,7 +27,7 @@
 #include "runner/system/status_macros.h"
 #include "tests/harness/worker.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 const std::vector<uint64_t>& SeedsOf(const Campaign& campaign, const std::string& test) {
@@ -399,4 +399,4 @@ absl::Status ReportFiles::Write(const Results& results, const std::vector<Stage>
   return status;
 }
 
-}  // namespace grading
+}  // namespace runner

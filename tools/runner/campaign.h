@@ -22,7 +22,7 @@
 #include "runner/results/results.h"
 #include "runner/system/output_file.h"
 
-namespace grading {
+namespace runner {
 
 // The options as typed. Empty means not given.
 struct CampaignOptions {
@@ -137,6 +137,6 @@ class ReportFiles {
   std::optional<OutputFile> junit_;
 };
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_CAMPAIGN_H_

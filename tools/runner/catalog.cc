@@ -21,7 +21,7 @@
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 constexpr absl::Duration kListTimeout = absl::Seconds(30);
@@ -241,4 +241,4 @@ absl::StatusOr<std::vector<Test>> ParseTestList(const std::string& lines,
   return tests;
 }
 
-}  // namespace grading
+}  // namespace runner

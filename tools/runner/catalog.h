@@ -17,7 +17,7 @@
 #include "runner/results/results.h"
 #include "runner/seed_plan.h"
 
-namespace grading {
+namespace runner {
 
 // The source tree and the build folder of this tool. The launcher sets them in RAFTLAB_ROOT and
 // RAFTLAB_BUILD. A tool started by hand uses the paths of its own build.
@@ -80,6 +80,6 @@ absl::StatusOr<std::vector<UsualCost>> LoadCosts(const Site& site);
 absl::StatusOr<std::vector<Test>> ParseTestList(const std::string& lines,
                                                 const std::string& program);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_CATALOG_H_

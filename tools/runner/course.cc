@@ -9,7 +9,7 @@
 #include "labgob/json.h"
 #include "runner/system/files.h"
 
-namespace grading {
+namespace runner {
 
 const CourseStage* Course::FindStage(std::string_view stage) const {
   const auto found = std::ranges::find(stages, stage, &CourseStage::name);
@@ -72,4 +72,4 @@ absl::StatusOr<Course> ReadCourse(const std::string& root) {
                    course.status().message(), "). Restore the file that your course gave you."));
 }
 
-}  // namespace grading
+}  // namespace runner

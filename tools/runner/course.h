@@ -19,7 +19,7 @@
 #include "runner/results/results.h"
 #include "runner/results/scoring_policy.h"
 
-namespace grading {
+namespace runner {
 
 struct CourseStage {
   std::string name;
@@ -87,6 +87,6 @@ BOOST_DESCRIBE_STRUCT(Course, (),
 // The course of the tree `root`.
 absl::StatusOr<Course> ReadCourse(const std::string& root);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_COURSE_H_

@@ -8,7 +8,7 @@
 #include "runner/system/files.h"
 #include "sim/world/adjustable.h"
 
-namespace grading {
+namespace runner {
 
 void PassLimitsToTests(const std::string& root) {
   unsetenv(sim::kLimitsVariable);
@@ -17,4 +17,4 @@ void PassLimitsToTests(const std::string& root) {
   setenv(sim::kLimitsVariable, labgob::DumpLine(course->at("limits")).c_str(), /*overwrite=*/1);
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -5,13 +5,13 @@
 
 #include <string>
 
-namespace grading {
+namespace runner {
 
 // From now on, each test program that this process starts gets the limits of the course in the tree
 // `root` (sim/world/adjustable.h), and never those of the user's environment. A course.json that
 // cannot be read has no limits here, because ReadCourse() reports it.
 void PassLimitsToTests(const std::string& root);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_COURSE_LIMITS_H_

@@ -6,7 +6,7 @@
 #include <map>
 #include <utility>
 
-namespace grading {
+namespace runner {
 namespace {
 
 // Fewer failed tests say little about a stage, and their seeds cost little.
@@ -71,4 +71,4 @@ void FloodWatch::Note(const Run& run) {
   if (has_broken_budget_ && are_most_flooded) has_flood_ = true;
 }
 
-}  // namespace grading
+}  // namespace runner

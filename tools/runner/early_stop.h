@@ -14,7 +14,7 @@
 #include "runner/results/costs.h"
 #include "runner/results/results.h"
 
-namespace grading {
+namespace runner {
 
 // A test that never passes stops after this many seeds.
 inline constexpr size_t kSeedsWithoutPass = 5;
@@ -53,6 +53,6 @@ class FloodWatch {
   bool has_flood_ = false;
 };
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_EARLY_STOP_H_

@@ -13,7 +13,7 @@
 #include "runner/system/sort.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 namespace fs = std::filesystem;
@@ -187,4 +187,4 @@ const Lab& LabOf(const std::vector<Lab>& labs, const std::string& program) {
                                [&](const Lab& lab) { return program == lab.folder + "_tests"; });
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -18,7 +18,7 @@
 #include "runner/own_files.h"
 #include "runner/results/results.h"
 
-namespace grading {
+namespace runner {
 
 struct LabStage {
   std::string name;  // "2A"
@@ -81,6 +81,6 @@ std::vector<Stage> StagesOf(const std::vector<Lab>& labs);
 // The lab of the test program "raft_tests". REQUIRES: the program is one of StagesOf(labs).
 const Lab& LabOf(const std::vector<Lab>& labs, const std::string& program);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_LABS_H_

@@ -13,7 +13,7 @@
 #include "runner/system/status_macros.h"
 #include "tests/harness/nearest.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 std::string Lower(std::string_view text) {
@@ -109,4 +109,4 @@ absl::StatusOr<Test> FindTest(const std::vector<Test>& tests, std::string_view w
                                                  found.back().name, "; name one of them."));
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -13,7 +13,7 @@
 #include "absl/status/statusor.h"
 #include "runner/results/results.h"
 
-namespace grading {
+namespace runner {
 
 // The number of insertions, deletions, replacements and swaps that turn `a` into `b`.
 int EditDistance(std::string_view a, std::string_view b);
@@ -37,6 +37,6 @@ absl::StatusOr<std::vector<Test>> SelectTests(const std::vector<Test>& tests,
 // Returns the only test with this name, or InvalidArgument.
 absl::StatusOr<Test> FindTest(const std::vector<Test>& tests, std::string_view word);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_NAMES_H_

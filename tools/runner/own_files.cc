@@ -11,7 +11,7 @@
 #include "absl/strings/str_split.h"
 #include "runner/system/plain_text.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 constexpr size_t kLongestOwnPath = 200;  // bytes
@@ -94,4 +94,4 @@ std::set<std::string> OwnFilesAmong(const std::set<std::string>& paths, const st
   return own;
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-namespace grading {
+namespace runner {
 
 inline constexpr std::string_view kSourceSuffixes[] = {".cc", ".cpp", ".cxx", ".c++"};
 inline constexpr std::string_view kHeaderSuffixes[] = {".h",   ".hh",  ".hpp", ".hxx", ".h++",
@@ -46,6 +46,6 @@ std::set<std::string> OwnFilesAmong(const std::set<std::string>& paths, const st
 std::string WhyNotOwn(const std::string& path, const std::set<std::string>& paths,
                       const std::string& lab, const std::vector<std::string>& given);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_OWN_FILES_H_

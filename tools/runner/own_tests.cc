@@ -10,7 +10,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // An instructor's misspelt "Raft2Z" must not lose its points silently.
@@ -42,4 +42,4 @@ absl::StatusOr<std::vector<Test>> TakeOwnTests(const Lab& lab, bool is_students_
   return own;
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -12,7 +12,7 @@
 #include "runner/labs.h"
 #include "runner/results/results.h"
 
-namespace grading {
+namespace runner {
 
 // The stage of such a test, as in tests/harness/own_tests.h.
 inline constexpr char kOwnStage[] = "own";
@@ -25,6 +25,6 @@ inline constexpr char kOwnStage[] = "own";
 absl::StatusOr<std::vector<Test>> TakeOwnTests(const Lab& lab, bool is_students_tree,
                                                std::vector<Test>* tests);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_OWN_TESTS_H_

@@ -10,7 +10,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 constexpr absl::Duration kTick = absl::Milliseconds(100);
@@ -40,7 +40,7 @@ void UseFirstRaceTexts(std::map<std::string, sim::Warning>* known, tests::Answer
 
 }  // namespace
 
-Pool::Pool(PoolOptions options, std::vector<Job> jobs, std::function<void(grading::Run)> done,
+Pool::Pool(PoolOptions options, std::vector<Job> jobs, std::function<void(runner::Run)> done,
            std::function<void()> idle)
     : options_(std::move(options)),
       jobs_(std::move(jobs)),
@@ -131,7 +131,7 @@ absl::Status Pool::TakeAnswer(size_t job, const std::string& line) {
     return absl::InternalError(
         absl::StrCat("reported on the job ", answer.id, ", which it does not have"));
   }
-  grading::Run& run = answer.run;
+  runner::Run& run = answer.run;
   if (run.test.empty()) {  // a job that the worker could not make sense of
     run.test = jobs_[job].test;
     run.seed = jobs_[job].seed;
@@ -166,7 +166,7 @@ absl::Status Pool::WorkerEnded(size_t job, const std::string& how) {
   return absl::OkStatus();
 }
 
-void Pool::Retry(size_t job, grading::Run run) {
+void Pool::Retry(size_t job, runner::Run run) {
   std::vector<std::string>& faults = faults_[job];
   faults.push_back(run.message);
   if (std::ssize(faults) < options_.attempts) return waiting_.push_front(job);
@@ -174,4 +174,4 @@ void Pool::Retry(size_t job, grading::Run run) {
   done_(std::move(run));
 }
 
-}  // namespace grading
+}  // namespace runner

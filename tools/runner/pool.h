@@ -20,7 +20,7 @@
 #include "runner/system/process.h"
 #include "sim/isolation/fair_clock.h"
 
-namespace grading {
+namespace runner {
 
 struct PoolOptions {
   std::string program;                 // path of the program
@@ -70,11 +70,11 @@ class Pool {
   absl::Status TakeAnswer(size_t job, const std::string& line);
   absl::Status WorkerEnded(size_t job, const std::string& how);
   // Queues the job again, or gives up and takes the framework fault `run` as its result.
-  void Retry(size_t job, grading::Run run);
+  void Retry(size_t job, runner::Run run);
 
   const PoolOptions options_;
   std::vector<Job> jobs_;
-  const std::function<void(grading::Run)> done_;
+  const std::function<void(runner::Run)> done_;
   const std::function<void()> idle_;
 
   std::deque<size_t> waiting_;
@@ -85,6 +85,6 @@ class Pool {
   int worker_ends_ = 0;
 };
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_POOL_H_

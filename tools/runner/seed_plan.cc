@@ -13,7 +13,7 @@
 #include "runner/system/csv.h"
 #include "runner/system/files.h"
 
-namespace grading {
+namespace runner {
 
 absl::StatusOr<std::vector<uint64_t>> ParseSeedsOrPlan(const std::string& text) {
   return ParseSeeds(text == kPlannedSeeds ? absl::StrCat(kSeedsOfPlan) : text);
@@ -93,4 +93,4 @@ void WidenForMainTasks(const std::string& stage, const std::vector<TestResult>& 
   }
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -16,7 +16,7 @@
 #include "absl/status/statusor.h"
 #include "runner/results/results.h"
 
-namespace grading {
+namespace runner {
 
 inline constexpr char kPlannedSeeds[] = "planned";  // the default of --seeds
 inline constexpr int kSeedsOfPlan = 20;
@@ -57,6 +57,6 @@ std::vector<uint64_t> SeedsLeft(const SeedPlan& plan, const TestResult& result,
 void WidenForMainTasks(const std::string& stage, const std::vector<TestResult>& results,
                        SeedPlan* plan);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_TOOLS_RUNNER_SEED_PLAN_H_

@@ -7,7 +7,7 @@
 
 #include "tests/harness/seeds.h"
 
-namespace grading {
+namespace runner {
 
 using tests::kLargestSeed;
 using tests::kMostJobs;
@@ -16,6 +16,6 @@ using tests::ParseJobs;
 using tests::ParseSeed;
 using tests::ParseSeeds;
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SEEDS_H_

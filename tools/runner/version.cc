@@ -2,8 +2,8 @@
 
 #include "runner/version.h"
 
-namespace grading {
+namespace runner {
 
 std::string Version() { return RAFTLAB_VERSION; }
 
-}  // namespace grading
+}  // namespace runner

@@ -5,11 +5,11 @@
 
 #include <string>
 
-namespace grading {
+namespace runner {
 
 // The version of Raftlab, as MAJOR.MINOR.PATCH. Its home is project() in the top CMakeLists.txt.
 std::string Version();
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_VERSION_H_

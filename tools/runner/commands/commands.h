@@ -14,7 +14,7 @@
 #include "runner/catalog.h"
 #include "runner/feedback/isolation.h"
 
-namespace grading {
+namespace runner {
 
 // As typed; empty means not given.
 struct ReplayOptions {
@@ -74,6 +74,6 @@ absl::StatusOr<int> ReplayCommand(const ReplayOptions& options, const Site& site
 absl::StatusOr<std::vector<std::string>> ReplayArguments(const ReplayOptions& options,
                                                          const Test& test);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_COMMANDS_COMMANDS_H_

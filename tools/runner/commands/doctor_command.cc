@@ -11,7 +11,7 @@
 #include "runner/feedback/isolation.h"
 #include "runner/results/terminal.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // Each field has sentences, or is empty if all is well.
@@ -33,4 +33,4 @@ absl::StatusOr<int> DoctorCommand(const Site& site) {
   return kPassed;
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -8,7 +8,7 @@
 #include "runner/results/terminal.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 
 absl::StatusOr<int> ListCommand(const std::vector<std::string>& names, const Site& site) {
   ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site, Lister::kJudge));
@@ -24,4 +24,4 @@ absl::StatusOr<int> ListCommand(const std::vector<std::string>& names, const Sit
   return kPassed;
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -4,5 +4,5 @@
 #include "runner/commands/tool.h"
 
 int main(int argc, char** argv) {
-  return grading::RunTool(argc, argv, grading::StudentSubcommands());
+  return runner::RunTool(argc, argv, runner::StudentSubcommands());
 }

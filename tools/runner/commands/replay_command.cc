@@ -28,7 +28,7 @@
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // Parses "3.5" or "3.5s".
@@ -253,4 +253,4 @@ absl::StatusOr<int> ReplayCommand(const ReplayOptions& options, const Site& site
   return Exec(options.gdb ? GdbCommand(site, catalog, test, command) : command);
 }
 
-}  // namespace grading
+}  // namespace runner

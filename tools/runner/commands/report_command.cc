@@ -16,7 +16,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 absl::StatusOr<size_t> ParseMistakeNumber(const std::string& typed, size_t count) {
@@ -76,4 +76,4 @@ absl::StatusOr<int> ReportCommand(const std::string& typed_number, const Site& s
   return kPassed;
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -19,7 +19,7 @@
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 
 absl::StatusOr<int> SearchCommand(const SearchOptions& options, const Site& site) {
   ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
@@ -66,4 +66,4 @@ absl::StatusOr<int> SearchCommand(const SearchOptions& options, const Site& site
   return code;
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -13,7 +13,7 @@
 #include "runner/results/terminal.h"
 #include "runner/system/process.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // Gives an option a value, unless the user has typed one.
@@ -163,4 +163,4 @@ Subcommands StudentSubcommands() {
           {"build", PrepareBuild},   {"doctor", PrepareDoctor}, {"report", PrepareReport}};
 }
 
-}  // namespace grading
+}  // namespace runner

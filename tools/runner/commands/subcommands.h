@@ -5,11 +5,11 @@
 
 #include "runner/commands/tool.h"
 
-namespace grading {
+namespace runner {
 
 // The subcommands that students have. tools/launcher/commands.ini declares their options.
 Subcommands StudentSubcommands();
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_COMMANDS_SUBCOMMANDS_H_

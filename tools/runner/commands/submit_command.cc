@@ -36,7 +36,7 @@
 #include "runner/system/run_limited.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 using Paths = std::vector<std::string>;
@@ -385,4 +385,4 @@ absl::StatusOr<int> SubmitCommand(const SubmitOptions& options, const Site& site
   return status.ok() ? kPassed : Complain(status);
 }
 
-}  // namespace grading
+}  // namespace runner

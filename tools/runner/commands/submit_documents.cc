@@ -13,7 +13,7 @@
 #include "runner/system/run_limited.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 absl::StatusOr<OfferedFiles::File> ReadOffered(const std::string& path) {
@@ -62,4 +62,4 @@ absl::Status AddDocuments(const std::vector<WantedDocument>& documents, const st
   return absl::OkStatus();
 }
 
-}  // namespace grading
+}  // namespace runner

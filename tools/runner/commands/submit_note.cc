@@ -10,7 +10,7 @@
 #include "runner/solution/source_set.h"
 #include "runner/system/process.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 constexpr char kSubmitSchema[] = "raftlab-submit-2";
@@ -59,4 +59,4 @@ SubmitNote ParseSubmitNote(std::string_view text) {
   return note;
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -13,7 +13,7 @@
 
 #include <boost/describe.hpp>
 
-namespace grading {
+namespace runner {
 
 inline constexpr char kSubmitNote[] = "raftlab-submit.json";
 
@@ -34,6 +34,6 @@ std::string WriteSubmitNote(const SubmitNote& note);
 // Students can edit the note, so a field is empty unless it has the form that `./lab submit` writes.
 SubmitNote ParseSubmitNote(std::string_view text);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_COMMANDS_SUBMIT_NOTE_H_

@@ -17,7 +17,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 struct Trial {
@@ -114,4 +114,4 @@ absl::StatusOr<std::string> TryBothWays(const std::string& stage, const std::str
                          comparison, HiddenPointsLine(score, catalog.course));
 }
 
-}  // namespace grading
+}  // namespace runner

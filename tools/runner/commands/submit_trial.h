@@ -10,12 +10,12 @@
 #include "absl/status/statusor.h"
 #include "runner/catalog.h"
 
-namespace grading {
+namespace runner {
 
 // Returns some lines that compare the points. `library` has the servers of the packed files.
 absl::StatusOr<std::string> TryBothWays(const std::string& stage, const std::string& library,
                                         const Site& site);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_COMMANDS_SUBMIT_TRIAL_H_

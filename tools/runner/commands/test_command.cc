@@ -28,7 +28,7 @@
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 absl::Status PrintCoverage(const Site& site, const Catalog& catalog, const Campaign& campaign,
@@ -382,4 +382,4 @@ absl::StatusOr<int> TestCommand(const CampaignOptions& options, const Site& site
   return code.value_or(kFault);
 }
 
-}  // namespace grading
+}  // namespace runner

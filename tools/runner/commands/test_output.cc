@@ -24,7 +24,7 @@
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 constexpr char kFloodText[] =
@@ -323,4 +323,4 @@ std::string TestOutput::NextCommandText() const {
   return absl::StrCat(earlier, "Next: run ", test, stage == kOwnStage ? "" : " " + stage, "\n");
 }
 
-}  // namespace grading
+}  // namespace runner

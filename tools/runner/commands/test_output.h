@@ -16,7 +16,7 @@
 #include "runner/guide/step_advice.h"
 #include "runner/guide/steps.h"
 
-namespace grading {
+namespace runner {
 
 // `causes` point into `results`, so a copy is valid only as long as the original.
 struct TestOutcome {
@@ -70,6 +70,6 @@ struct TestOutput {
   std::string NextCommandText() const;
 };
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_COMMANDS_TEST_OUTPUT_H_

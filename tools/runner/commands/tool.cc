@@ -12,7 +12,7 @@
 #include "runner/names.h"
 #include "runner/results/terminal.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // The name of a row may end in a flag, as "grade --reference" does.
@@ -63,4 +63,4 @@ int RunTool(int argc, char** argv, const Subcommands& subcommands, PrepareForSta
   return AnswerWithoutSubcommand(word, subcommands);
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -15,7 +15,7 @@
 #include "runner/campaign.h"
 #include "runner/catalog.h"
 
-namespace grading {
+namespace runner {
 
 using command_line::Arguments;
 
@@ -38,6 +38,6 @@ int RunTool(int argc, char** argv, const Subcommands& subcommands,
 // The options of every subcommand that runs tests.
 void ReadCampaignOptions(Arguments& line, CampaignOptions* options);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_COMMANDS_TOOL_H_

@@ -16,7 +16,7 @@
 #include "runner/system/status_macros.h"
 #include "sim/rules.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 using RunList = std::vector<const Run*>;
@@ -135,4 +135,4 @@ absl::StatusOr<std::string> CompareRuns(const CountedProgram& program, const Res
   return StepsText(failed, results.strategy) + differences;
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -14,7 +14,7 @@
 #include "runner/results/results.h"
 #include "tests/harness/situation_record.h"
 
-namespace grading {
+namespace runner {
 
 // A test program with counters, after its campaign.
 struct CountedProgram {
@@ -31,6 +31,6 @@ bool CanBeCompared(const Results& results);
 // REQUIRES: all tests in `results` belong to this program, and a run has failed.
 absl::StatusOr<std::string> CompareRuns(const CountedProgram& program, const Results& results);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_COVERAGE_COMPARISON_H_

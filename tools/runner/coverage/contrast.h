@@ -13,7 +13,7 @@
 #include <set>
 #include <vector>
 
-namespace grading {
+namespace runner {
 
 template <typename Trait>
 struct Contrast {
@@ -38,6 +38,6 @@ struct Contrast {
   std::vector<std::set<Trait>> passed;
 };
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_COVERAGE_CONTRAST_H_

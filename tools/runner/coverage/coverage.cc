@@ -12,7 +12,7 @@
 #include "runner/coverage/situations.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // solution/local_build.cc makes this folder.
@@ -90,4 +90,4 @@ absl::StatusOr<std::string> ComparisonText(const Site& site, const Catalog& cata
          "place that should call it, such as a Handle() or a sim::Go() in a constructor.\n";
 }
 
-}  // namespace grading
+}  // namespace runner

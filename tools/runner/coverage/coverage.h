@@ -12,7 +12,7 @@
 #include "runner/campaign.h"
 #include "runner/catalog.h"
 
-namespace grading {
+namespace runner {
 
 // Removes the counts of earlier runs, and makes the campaign use the counting programs.
 absl::Status PrepareCoverage(const Site& site, Campaign* campaign);
@@ -26,6 +26,6 @@ absl::StatusOr<std::string> CoverageText(const Site& site, const Catalog& catalo
 absl::StatusOr<std::string> ComparisonText(const Site& site, const Catalog& catalog,
                                            const Campaign& campaign, const Results& results);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_COVERAGE_COVERAGE_H_

@@ -17,7 +17,7 @@
 #include "runner/system/status_macros.h"
 #include "runner/system/tool_path.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 constexpr size_t kMostLinesOfBlock = 3;  // a longer block shows only its beginning
@@ -144,4 +144,4 @@ std::string LinesText(const LinesOfFiles& lines, const CountedSources& sources) 
                          blocks.empty() ? "" : " These never ran:", blocks);
 }
 
-}  // namespace grading
+}  // namespace runner

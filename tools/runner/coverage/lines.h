@@ -14,7 +14,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
-namespace grading {
+namespace runner {
 
 // For each line with code, by its number: has it run?
 using LinesOfFile = std::map<int, bool>;
@@ -55,6 +55,6 @@ std::vector<SourceLine> CountedLinesOf(const std::string& path, const LinesOfFil
 // Says how many lines have run, and shows the others.
 std::string LinesText(const LinesOfFiles& lines, const CountedSources& sources);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_COVERAGE_LINES_H_

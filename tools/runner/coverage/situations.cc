@@ -13,7 +13,7 @@
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 template <typename Record>
@@ -86,4 +86,4 @@ std::string SituationsText(const std::vector<tests::ListedSituation>& situations
   return text;
 }
 
-}  // namespace grading
+}  // namespace runner

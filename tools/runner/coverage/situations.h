@@ -12,7 +12,7 @@
 #include "absl/status/statusor.h"
 #include "tests/harness/situation_record.h"
 
-namespace grading {
+namespace runner {
 
 // Asks the test program at this path.
 absl::StatusOr<std::vector<tests::ListedSituation>> ListSituations(const std::string& program);
@@ -27,6 +27,6 @@ std::string SituationsText(const std::vector<tests::ListedSituation>& situations
                            const std::set<std::string>& stages,
                            const std::set<std::string>& reached);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_COVERAGE_SITUATIONS_H_

@@ -15,7 +15,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // A situation, or some neighbouring lines.
@@ -131,4 +131,4 @@ std::string SuspectLinesText(const Contrast<CodeWay>& contrast, const std::strin
          list;
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -13,7 +13,7 @@
 #include "runner/results/results.h"
 #include "tests/harness/situation_record.h"
 
-namespace grading {
+namespace runner {
 
 struct DiagnosedRun {
   const Run* run = nullptr;
@@ -30,6 +30,6 @@ std::string SuspectSituationsText(const Contrast<std::string>& contrast,
 // The paths of the ways begin at `root`.
 std::string SuspectLinesText(const Contrast<CodeWay>& contrast, const std::string& root);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_COVERAGE_SUSPECTS_H_

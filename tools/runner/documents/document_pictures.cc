@@ -13,7 +13,7 @@
 #include <cmark-gfm.h>
 #endif
 
-namespace grading {
+namespace runner {
 namespace {
 
 constexpr size_t kLongestTarget = 300;  // bytes
@@ -157,4 +157,4 @@ std::string MediaTypeOfPicture(std::string_view content) {
   return content.find("<svg") == content.npos ? "" : "image/svg+xml";
 }
 
-}  // namespace grading
+}  // namespace runner

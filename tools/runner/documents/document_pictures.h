@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-namespace grading {
+namespace runner {
 
 struct PictureReference {
   std::string target;  // a path or a URL, without percent-encoding
@@ -25,6 +25,6 @@ bool IsPictureName(std::string_view path);
 // The media type, such as "image/png". Empty unless the content is a PNG, JPEG, GIF, WebP or SVG.
 std::string MediaTypeOfPicture(std::string_view content);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_DOCUMENTS_DOCUMENT_PICTURES_H_

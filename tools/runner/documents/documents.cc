@@ -17,7 +17,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 namespace fs = std::filesystem;
@@ -307,4 +307,4 @@ int64_t SizeLimitOf(std::string_view path) {
   return IsPdfName(path) ? kLargestPdf : kLargestTextDocument;
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -16,7 +16,7 @@
 
 #include "runner/catalog.h"
 
-namespace grading {
+namespace runner {
 
 inline constexpr int64_t kLargestPdf = 10 << 20;  // bytes
 inline constexpr int64_t kLargestTextDocument = 1 << 20;
@@ -72,6 +72,6 @@ bool IsPdfName(std::string_view path);
 // The limit in bytes for a document or a picture with this name.
 int64_t SizeLimitOf(std::string_view path);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_DOCUMENTS_DOCUMENTS_H_

@@ -14,7 +14,7 @@
 #include "absl/strings/str_split.h"
 #include "runner/system/process.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 constexpr size_t kMostResultBytes = 2 << 20;
@@ -69,6 +69,6 @@ std::optional<MarkdownPieces> WithinMarkdownLimits(
   return pieces;
 }
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_HAS_CMARK

@@ -14,7 +14,7 @@
 
 struct cmark_mem;
 
-namespace grading {
+namespace runner {
 
 // A piece of a document's result, such as a block of HTML. Its text has no zero byte.
 struct MarkdownPiece {
@@ -28,6 +28,6 @@ using MarkdownPieces = std::vector<MarkdownPiece>;
 std::optional<MarkdownPieces> WithinMarkdownLimits(
     absl::FunctionRef<MarkdownPieces(cmark_mem* memory)> work);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_DOCUMENTS_LIMITED_MARKDOWN_H_

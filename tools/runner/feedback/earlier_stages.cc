@@ -7,7 +7,7 @@
 #include <set>
 #include <string>
 
-namespace grading {
+namespace runner {
 namespace {
 
 // A stage builds on the one before it, unless the manifest names other stages of this lab.
@@ -45,4 +45,4 @@ StoppedRuns RunEarlierStages(const std::vector<Stage>& passed, const Campaign& b
   return RunWholeStages(WithoutReports(campaign, site), site);
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -11,12 +11,12 @@
 #include "runner/catalog.h"
 #include "runner/guide/guided_steps.h"
 
-namespace grading {
+namespace runner {
 
 // Runs the tests that `passed` build on, with the first seed of `base`, until one fails. Prints nothing.
 StoppedRuns RunEarlierStages(const std::vector<Stage>& passed, const Campaign& base,
                              const Site& site, const Catalog& catalog);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_FEEDBACK_EARLIER_STAGES_H_

@@ -21,7 +21,7 @@
 #include "sim/rules.h"
 #include "sim/warning.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // An isolated event costs several times as much CPU. So the repeats of a stage get only this part of its events.
@@ -316,4 +316,4 @@ GraderCheck::Explanation GraderCheck::Explain(const LocalRun& local, const Run& 
                    "")};
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -17,7 +17,7 @@
 #include "runner/catalog.h"
 #include "runner/feedback/isolation.h"
 
-namespace grading {
+namespace runner {
 
 class GraderCheck {
  public:
@@ -76,6 +76,6 @@ class GraderCheck {
   bool has_given_up_ = false;
 };
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_FEEDBACK_GRADER_CHECK_H_

@@ -13,7 +13,7 @@
 #include "runner/results/terminal.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 constexpr char kNodeHost[] = "/lab/node_host";  // in the sandbox
@@ -99,4 +99,4 @@ Launch JudgeOf(const Site& site, const std::string& program, const Isolation& is
   return {site.JudgePath(program), isolation.arguments(), Launch::Kind::kIsolated};
 }
 
-}  // namespace grading
+}  // namespace runner

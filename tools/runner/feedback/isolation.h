@@ -17,7 +17,7 @@
 #include "runner/system/files.h"
 #include "runner/system/sandbox.h"
 
-namespace grading {
+namespace runner {
 
 class Isolation {
  public:
@@ -48,6 +48,6 @@ absl::StatusOr<std::map<std::string, Isolation>> IsolateOwnServers(
 // The command that starts the judge of `program`.
 Launch JudgeOf(const Site& site, const std::string& program, const Isolation& isolation);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_FEEDBACK_ISOLATION_H_

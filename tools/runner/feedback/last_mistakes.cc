@@ -8,7 +8,7 @@
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 std::string PathOfLastMistakes(const Site& site) { return site.root + "/build/mistakes.json"; }
@@ -25,4 +25,4 @@ void WriteLastMistakes(const Site& site, const std::vector<ListedMistake>& mista
   WriteReport(PathOfLastMistakes(site), labgob::ToLine(mistakes)).IgnoreError();
 }
 
-}  // namespace grading
+}  // namespace runner

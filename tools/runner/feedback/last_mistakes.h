@@ -14,7 +14,7 @@
 #include "runner/catalog.h"
 #include "runner/results/results.h"
 
-namespace grading {
+namespace runner {
 
 struct ListedMistake {
   std::string title;  // from MistakeTitle()
@@ -30,6 +30,6 @@ std::vector<ListedMistake> ReadLastMistakes(const Site& site);
 // Does nothing if the tree cannot be written.
 void WriteLastMistakes(const Site& site, const std::vector<ListedMistake>& mistakes);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_FEEDBACK_LAST_MISTAKES_H_

@@ -13,7 +13,7 @@
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 std::string PathOfLastRuns(const Site& site) { return ProgressFolder(site) + "/last.json"; }
@@ -123,4 +123,4 @@ std::string DigestOfCode(const Lab& lab) {
 
 std::string RecordOfOutputs(const Site& site) { return ProgressFolder(site) + "/generated-files"; }
 
-}  // namespace grading
+}  // namespace runner

@@ -17,7 +17,7 @@
 #include "runner/guide/steps.h"
 #include "runner/results/points.h"
 
-namespace grading {
+namespace runner {
 
 // The options of a replay. `test` is empty if there is no failure.
 struct ReportedFailure {
@@ -84,6 +84,6 @@ void WriteLastRuns(const Site& site, const LastRuns& runs);
 // (tools/launcher/own_code.py), because its `status` compares it without any compiled program.
 std::string DigestOfCode(const Lab& lab);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_FEEDBACK_LAST_RUNS_H_

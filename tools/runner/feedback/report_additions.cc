@@ -14,7 +14,7 @@
 #include "runner/system/process.h"
 #include "sim/rules.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // A report costs a run, so a worker makes none for a rule that a run violates along the way, or for
@@ -97,4 +97,4 @@ std::string CompilerWarningsText(const Campaign& campaign, const Site& site) {
   return "";
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -13,7 +13,7 @@
 #include "runner/catalog.h"
 #include "runner/results/results.h"
 
-namespace grading {
+namespace runner {
 
 // Changes only the run's report, which it first obtains if the run has none. Returns the events of its
 // story, if the variables tell one. REQUIRES: the run is of this campaign.
@@ -22,6 +22,6 @@ std::vector<sim::StoryEvent> CompleteReport(const Campaign& campaign, const Site
 // For a campaign without a failure: the section with the warnings of the first lab that has any.
 std::string CompilerWarningsText(const Campaign& campaign, const Site& site);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_FEEDBACK_REPORT_ADDITIONS_H_

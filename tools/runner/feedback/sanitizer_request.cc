@@ -6,7 +6,7 @@
 
 #include "runner/results/report_text.h"
 
-namespace grading {
+namespace runner {
 
 bool NeedsSanitizer(const Results& results, const Run* reported) {
   return reported != nullptr && reported->may_be_memory_error && FirstMisuse(results).empty();
@@ -22,4 +22,4 @@ void RequestSanitizer(const Results& results, const Run& reported, const Site& s
   }
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -7,7 +7,7 @@
 
 #include "runner/campaign.h"
 
-namespace grading {
+namespace runner {
 
 // True if the reported run, which may be null, has signs of a memory error whose cause is unknown. Other runs
 // do not count, because their sanitizer report would push this run's report off the screen.
@@ -16,6 +16,6 @@ bool NeedsSanitizer(const Results& results, const Run* reported);
 // Writes the run's test program and options into the launcher's file.
 void RequestSanitizer(const Results& results, const Run& reported, const Site& site);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_FEEDBACK_SANITIZER_REQUEST_H_

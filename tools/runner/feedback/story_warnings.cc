@@ -11,7 +11,7 @@
 #include "absl/strings/str_join.h"
 #include "runner/guide/defined_functions.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 std::set<std::string> PlacesOf(const Run& run, const std::vector<sim::StoryEvent>& story) {
@@ -64,4 +64,4 @@ std::string WarningRowsFor(const Run& run, const std::vector<sim::StoryEvent>& s
   return absl::StrJoin(rows, "");
 }
 
-}  // namespace grading
+}  // namespace runner

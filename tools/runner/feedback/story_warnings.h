@@ -11,13 +11,13 @@
 #include "runner/results/results.h"
 #include "runner/solution/source_tree.h"
 
-namespace grading {
+namespace runner {
 
 // Returns a row for each of the first few such warnings. `warnings` are from LocalWarnings(). A function
 // belongs to the story if it handles one of its events, or has a line of an event or of the run's findings.
 std::string WarningRowsFor(const Run& run, const std::vector<sim::StoryEvent>& story,
                            const std::vector<std::string>& warnings, const Texts& files);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_FEEDBACK_STORY_WARNINGS_H_

@@ -10,7 +10,7 @@
 #include "absl/strings/ascii.h"
 #include "runner/solution/tokens.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 using TokenSpan = std::span<const NumberedToken>;
@@ -159,4 +159,4 @@ FileCode SplitIntoFunctions(std::string_view text) {
   return file;
 }
 
-}  // namespace grading
+}  // namespace runner

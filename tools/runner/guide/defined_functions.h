@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-namespace grading {
+namespace runner {
 
 // A lambda is a part of the function around it.
 struct DefinedFunction {
@@ -32,6 +32,6 @@ struct FileCode {
 
 FileCode SplitIntoFunctions(std::string_view text);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_GUIDE_DEFINED_FUNCTIONS_H_

@@ -15,7 +15,7 @@
 #include "runner/system/status_macros.h"
 #include "sim/rules.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 using RunFilter = std::function<bool(const Run&)>;
@@ -234,4 +234,4 @@ StoppedRuns RunWholeStages(const Campaign& campaign, const Site& site) {
   });
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -19,7 +19,7 @@
 #include "runner/catalog.h"
 #include "runner/guide/steps.h"
 
-namespace grading {
+namespace runner {
 
 struct FailingStep {
   GuidedStep position;
@@ -79,6 +79,6 @@ struct StoppedRuns {
 // Runs the whole stages until a graded test fails. A student's own test does not hold back the score.
 StoppedRuns RunWholeStages(const Campaign& campaign, const Site& site);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_GUIDE_GUIDED_STEPS_H_

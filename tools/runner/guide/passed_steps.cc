@@ -15,7 +15,7 @@
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // A function that has only moved to another file keeps its digest.
@@ -123,4 +123,4 @@ void PassedSteps::Remember(const GuidedStep& reached) {
   if (!passed_.empty()) WriteReport(path_, labgob::ToLine(passed_)).IgnoreError();
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -18,7 +18,7 @@
 #include "runner/guide/steps.h"
 #include "runner/solution/source_tree.h"
 
-namespace grading {
+namespace runner {
 
 struct CodeDigest {
   std::string name;  // "Raft::Lead()", or a file's path for its code outside of functions
@@ -61,6 +61,6 @@ class PassedSteps {
   std::vector<PassedStep> passed_;
 };
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_GUIDE_PASSED_STEPS_H_

@@ -6,7 +6,7 @@
 
 #include "runner/guide/step_code.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // No stub crashes, spins or deadlocks, so the student's own code has done that.
@@ -35,4 +35,4 @@ StepAdvice AdviceFor(const PageStep& step, const std::string& stage, StepProgres
   return {.task = may_need_task ? TaskText(step, stage) : ""};
 }
 
-}  // namespace grading
+}  // namespace runner

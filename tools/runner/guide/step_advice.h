@@ -12,7 +12,7 @@
 #include "runner/guide/steps.h"
 #include "runner/results/results.h"
 
-namespace grading {
+namespace runner {
 
 struct StepAdvice {
   // Set if the student has just arrived at the step, or has not begun it.
@@ -25,6 +25,6 @@ struct StepAdvice {
 StepAdvice AdviceFor(const PageStep& step, const std::string& stage, StepProgress progress,
                      const Run& failure, const Texts& files, const Site& site);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_GUIDE_STEP_ADVICE_H_

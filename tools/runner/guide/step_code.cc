@@ -12,7 +12,7 @@
 #include "runner/solution/tokens.h"
 #include "runner/system/files.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 bool NamesFile(const std::string& code) { return absl::StrContains(code, '/'); }
@@ -116,4 +116,4 @@ bool IsUntouchedSince(const Texts& at_start, const Texts& files, const PageStep&
   return std::ranges::all_of(own_code, is_same) && std::ranges::none_of(step.uses, has_new_use);
 }
 
-}  // namespace grading
+}  // namespace runner

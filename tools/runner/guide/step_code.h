@@ -12,7 +12,7 @@
 #include "runner/labs.h"
 #include "runner/solution/source_tree.h"
 
-namespace grading {
+namespace runner {
 
 // The student's files in the lab of this test program, and in the labs below it.
 Texts FilesOfLab(const std::string& root, const std::vector<Lab>& labs, const std::string& program);
@@ -29,6 +29,6 @@ bool HasNoStubLeft(const PageStep& step, const Texts& files, const Texts& skelet
 bool IsUntouchedSince(const Texts& at_start, const Texts& files, const PageStep& step,
                       const std::vector<PageStep>& earlier_steps);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_GUIDE_STEP_CODE_H_

@@ -14,7 +14,7 @@
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 struct FirstVisit {
@@ -89,4 +89,4 @@ void RememberProgress(const Site& site, const GuidedStep& position, const std::s
       .IgnoreError();
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -18,7 +18,7 @@
 #include "runner/guide/steps.h"
 #include "runner/solution/source_tree.h"
 
-namespace grading {
+namespace runner {
 
 enum class StepProgress : uint8_t {
   kLongAgo,  // the code has changed since the first test that reached this step
@@ -33,6 +33,6 @@ StepProgress ProgressAt(const Site& site, const GuidedStep& position, const std:
 void RememberProgress(const Site& site, const GuidedStep& position, const std::string& code,
                       const Texts& files);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_GUIDE_STEP_PROGRESS_H_

@@ -9,7 +9,7 @@
 #include "report/text/wrap.h"
 #include "runner/system/files.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // Adds the optional keys. A course's table from release 0.18.0 has two that are no longer used.
@@ -63,4 +63,4 @@ std::string TaskText(const PageStep& step, const std::string& stage) {
   return absl::StrCat(text, "  Explained in \"", step.section, "\": ./lab read ", stage, "\n");
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -13,7 +13,7 @@
 
 #include "absl/status/statusor.h"
 
-namespace grading {
+namespace runner {
 
 struct PageStep {
   std::string title;              // "voting"
@@ -51,6 +51,6 @@ std::string PlaceOf(const GuidedStep& position);
 // The step's text for a terminal, and where its page explains it.
 std::string TaskText(const PageStep& step, const std::string& stage);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_GUIDE_STEPS_H_

@@ -13,7 +13,7 @@
 #include "boost/locale/utf.hpp"
 #include "runner/linearize/history_file.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 constexpr int kMostEdnDepth = 200;
@@ -169,4 +169,4 @@ void EdnReader::Fail(int line, const std::string& what) {
   rest_ = {};
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -14,7 +14,7 @@
 
 #include "absl/status/statusor.h"
 
-namespace grading {
+namespace runner {
 
 struct Edn {
   enum class Kind : uint8_t {
@@ -66,6 +66,6 @@ class EdnReader {
   absl::Status status_;
 };
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_LINEARIZE_EDN_H_

@@ -14,7 +14,7 @@
 #include "linearizability/transactions/transaction_model.h"
 #include "linearizability/versioned_kv_model.h"
 
-namespace grading {
+namespace runner {
 
 template <typename M>
 constexpr const char* kModelName = nullptr;
@@ -168,6 +168,6 @@ void FieldsOf(Archive& archive, Op& op) {
   if constexpr (std::is_same_v<M, lin::TransactionModel>) FieldsOfTransaction(archive, op);
 }
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_LINEARIZE_HISTORY_FIELDS_H_

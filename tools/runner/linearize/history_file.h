@@ -18,7 +18,7 @@
 #include "runner/linearize/history_fields.h"
 #include "runner/linearize/history_page.h"
 
-namespace grading {
+namespace runner {
 
 // If a file has only an order, its n-th event has the time n * kEventNanos.
 inline constexpr int64_t kEventNanos = 1'000'000;
@@ -90,6 +90,6 @@ absl::Status TakeOperation(int line, Reader reader, HistoryFile<M>* file) {
   return absl::OkStatus();
 }
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_LINEARIZE_HISTORY_FILE_H_

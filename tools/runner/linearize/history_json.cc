@@ -17,7 +17,7 @@
 #include "runner/linearize/history_fields.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 namespace lin = linearizability;
@@ -202,4 +202,4 @@ RAFTLAB_HISTORY_OF(LockModel);
 RAFTLAB_HISTORY_OF(TransactionModel);
 #undef RAFTLAB_HISTORY_OF
 
-}  // namespace grading
+}  // namespace runner

@@ -52,7 +52,7 @@
 #include "absl/status/statusor.h"
 #include "runner/linearize/history_file.h"
 
-namespace grading {
+namespace runner {
 
 // For all models that WithModel knows. InvalidArgument: `line 3: "call" is missing`.
 template <typename M>
@@ -66,6 +66,6 @@ std::string FormatHistory(const linearizability::History<M>& history,
 // The model that the first line names, or nothing.
 std::optional<std::string> ModelOfHistory(std::string_view text);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_LINEARIZE_HISTORY_JSON_H_

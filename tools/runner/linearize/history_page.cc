@@ -13,7 +13,7 @@
 #include "report/viewer/recording.h"
 #include "report/viewer/story.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 constexpr int64_t kNever = std::numeric_limits<int64_t>::max();
@@ -88,4 +88,4 @@ std::string DrawHistory(const viewer::About& about, const std::vector<DrawnOpera
   return viewer::MakePage(about, recording.Take());
 }
 
-}  // namespace grading
+}  // namespace runner

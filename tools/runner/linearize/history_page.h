@@ -14,7 +14,7 @@
 #include "linearizability/report.h"
 #include "report/viewer/page.h"
 
-namespace grading {
+namespace runner {
 
 struct DrawnOperation {
   int64_t client = 0;
@@ -37,6 +37,6 @@ struct Band {
 std::string DrawHistory(const viewer::About& about, const std::vector<DrawnOperation>& operations,
                         const std::vector<Band>& bands, const linearizability::Report& report);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_LINEARIZE_HISTORY_PAGE_H_

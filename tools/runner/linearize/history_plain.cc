@@ -11,7 +11,7 @@
 #include "absl/strings/numbers.h"
 #include "runner/linearize/history_fields.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 namespace lin = linearizability;
@@ -151,4 +151,4 @@ RAFTLAB_HISTORY_OF(LockModel);
 RAFTLAB_HISTORY_OF(TransactionModel);
 #undef RAFTLAB_HISTORY_OF
 
-}  // namespace grading
+}  // namespace runner

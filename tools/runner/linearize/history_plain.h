@@ -24,7 +24,7 @@
 #include "absl/status/statusor.h"
 #include "runner/linearize/history_file.h"
 
-namespace grading {
+namespace runner {
 
 // For all models but transactions. InvalidArgument: `line 3: "call" is missing`.
 template <typename M>
@@ -33,6 +33,6 @@ absl::StatusOr<HistoryFile<M>> ParsePlainHistory(std::string_view text);
 // The model that the text names, or nothing.
 std::optional<std::string> ModelOfPlainHistory(std::string_view text);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_LINEARIZE_HISTORY_PLAIN_H_

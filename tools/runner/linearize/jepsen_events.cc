@@ -12,7 +12,7 @@
 #include "runner/linearize/history_file.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 constexpr std::string_view kSpaces = " \t\r\n";
@@ -176,4 +176,4 @@ std::optional<std::string> JepsenFormatOf(std::string_view text) {
   return is_porcupines ? "porcupine-log" : "jepsen-log";
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -21,7 +21,7 @@
 #include "absl/status/statusor.h"
 #include "runner/linearize/edn.h"
 
-namespace grading {
+namespace runner {
 
 struct JepsenEvent {
   enum class Type : uint8_t {
@@ -51,6 +51,6 @@ absl::StatusOr<JepsenEvents> ReadLogEvents(std::string_view text);
 // Returns "edn", "jepsen-log" or "porcupine-log", or nothing if the text looks like none of them.
 std::optional<std::string> JepsenFormatOf(std::string_view text);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_LINEARIZE_JEPSEN_EVENTS_H_

@@ -12,7 +12,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 namespace lin = linearizability;
@@ -285,4 +285,4 @@ absl::StatusOr<JepsenHistory> ParseJepsenHistory(std::string_view text, const st
       [](const Exchange& exchange, auto*, auto* op) { return TakeLockOperation(exchange, op); });
 }
 
-}  // namespace grading
+}  // namespace runner

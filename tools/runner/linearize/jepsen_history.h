@@ -21,7 +21,7 @@
 #include "runner/linearize/history_file.h"
 #include "runner/linearize/jepsen_register.h"
 
-namespace grading {
+namespace runner {
 
 // The facts about registers that no file has.
 struct JepsenOptions {
@@ -45,6 +45,6 @@ using JepsenHistory =
 absl::StatusOr<JepsenHistory> ParseJepsenHistory(std::string_view text, const std::string& format,
                                                  const JepsenOptions& options);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_LINEARIZE_JEPSEN_HISTORY_H_

@@ -18,7 +18,7 @@
 #include "runner/linearize/edn.h"
 #include "runner/linearize/history_fields.h"
 
-namespace grading {
+namespace runner {
 
 class JepsenRegister {
  public:
@@ -75,6 +75,6 @@ class JepsenRegister {
 template <>
 inline constexpr const char* kModelName<JepsenRegister> = "register";
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_LINEARIZE_JEPSEN_REGISTER_H_

@@ -22,7 +22,7 @@
 #include "runner/linearize/jepsen_events.h"
 #include "runner/system/plain_text.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 namespace lin = linearizability;
@@ -224,4 +224,4 @@ absl::StatusOr<Linearization> Linearize(const std::string& file, std::string_vie
   return LinearizeJepsens(file, *parsed, model, limits);
 }
 
-}  // namespace grading
+}  // namespace runner

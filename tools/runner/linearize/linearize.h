@@ -12,7 +12,7 @@
 #include "linearizability/report.h"
 #include "runner/linearize/jepsen_history.h"
 
-namespace grading {
+namespace runner {
 
 struct Linearization {
   linearizability::Verdict verdict = linearizability::Verdict::kUnknown;
@@ -27,6 +27,6 @@ absl::StatusOr<Linearization> Linearize(const std::string& file, std::string_vie
                                         const linearizability::Limits& limits,
                                         const JepsenOptions& jepsen = {});
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_LINEARIZE_LINEARIZE_H_

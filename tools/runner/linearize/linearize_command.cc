@@ -20,7 +20,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 struct LinearizeOptions {
@@ -88,6 +88,6 @@ int Main(int argc, char** argv) {
 }
 
 }  // namespace
-}  // namespace grading
+}  // namespace runner
 
-int main(int argc, char** argv) { return grading::Main(argc, argv); }
+int main(int argc, char** argv) { return runner::Main(argc, argv); }

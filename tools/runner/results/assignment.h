@@ -11,7 +11,7 @@
 
 #include <boost/describe.hpp>
 
-namespace grading {
+namespace runner {
 
 struct Assignment {
   std::string name;                 // the course's own, or else its stages: "2A", "2A+2B"
@@ -28,6 +28,6 @@ struct Assignment {
 BOOST_DESCRIBE_STRUCT(Assignment, (),
                       (name, stages, due, last_day, time_zone, weight, is_of_course))
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_RESULTS_ASSIGNMENT_H_

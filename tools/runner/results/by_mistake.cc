@@ -10,7 +10,7 @@
 #include "runner/results/deductions.h"
 #include "runner/system/sort.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // All in points of a whole stage.
@@ -151,4 +151,4 @@ void DeductByMistake(std::vector<Cause> causes, StageScore* score) {
   deductions.ForWrongAnswers();
 }
 
-}  // namespace grading
+}  // namespace runner

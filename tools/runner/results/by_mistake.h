@@ -10,7 +10,7 @@
 #include "runner/results/causes.h"
 #include "runner/results/points.h"
 
-namespace grading {
+namespace runner {
 
 // This counting has fewer rules of conduct. Returns the run up to its first other rule.
 Run AsCountedByMistake(Run run);
@@ -18,6 +18,6 @@ Run AsCountedByMistake(Run run);
 // As Deduct() in deductions.h. `causes` are those of the stage.
 void DeductByMistake(std::vector<Cause> causes, StageScore* score);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_RESULTS_BY_MISTAKE_H_

@@ -9,7 +9,7 @@
 #include "absl/strings/ascii.h"
 #include "runner/system/sort.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // Where the first sentence of a message ends, which says what happened.
@@ -89,4 +89,4 @@ std::pair<std::string, std::string> FirstSentence(const std::string& message) {
   return {message.substr(0, end) + ".", std::move(rule)};
 }
 
-}  // namespace grading
+}  // namespace runner

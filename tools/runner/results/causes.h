@@ -11,7 +11,7 @@
 
 #include "runner/results/results.h"
 
-namespace grading {
+namespace runner {
 
 struct Cause {
   struct In {
@@ -43,6 +43,6 @@ inline std::vector<Cause> FindCauses(const Results& results, bool by_place = tru
 // Splits a message into what happened, and all other sentences.
 std::pair<std::string, std::string> FirstSentence(const std::string& message);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_RESULTS_CAUSES_H_

@@ -13,7 +13,7 @@
 #include "runner/system/sort.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 
 absl::StatusOr<std::vector<UsualCost>> ParseCosts(std::string_view csv, const std::string& path) {
   ASSIGN_OR_RETURN(const auto rows,
@@ -46,4 +46,4 @@ std::vector<Test> SimplestFirst(std::vector<Test> tests, const std::vector<Usual
   return tests;
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -10,7 +10,7 @@
 #include "absl/status/statusor.h"
 #include "runner/results/results.h"
 
-namespace grading {
+namespace runner {
 
 // The usual costs of a test: those of the reference solution with seed 1, from
 // tests/LAB/costs.csv.
@@ -28,6 +28,6 @@ absl::StatusOr<std::vector<UsualCost>> ParseCosts(std::string_view csv, const st
 // by their usual number of RPCs, and tests that nobody has measured come last.
 std::vector<Test> SimplestFirst(std::vector<Test> tests, const std::vector<UsualCost>& usual);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_RESULTS_COSTS_H_

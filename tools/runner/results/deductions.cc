@@ -12,7 +12,7 @@
 #include "runner/results/main_task.h"
 #include "runner/system/sort.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 struct Share {
@@ -121,4 +121,4 @@ double PriceOf(const Cause& cause, const StageScore& score) {
   return price;
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -11,7 +11,7 @@
 #include "runner/results/causes.h"
 #include "runner/results/points.h"
 
-namespace grading {
+namespace runner {
 
 // Sets the deductions of the stage, and takes them from its points. `results` may have other tests,
 // too. REQUIRES: the points are the sum of the tests' points.
@@ -23,6 +23,6 @@ double LossInTests(const Cause& cause, const StageScore& score);
 // The points that the stage loses by this cause, in tests and in deductions.
 double PriceOf(const Cause& cause, const StageScore& score);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_RESULTS_DEDUCTIONS_H_

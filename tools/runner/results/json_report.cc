@@ -6,7 +6,7 @@
 
 #include "labgob/json.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 using Json = nlohmann::ordered_json;
@@ -101,4 +101,4 @@ std::string JsonReport(const Results& results, const std::vector<Stage>& stages,
   return labgob::DumpJson(json);
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -30,12 +30,12 @@
 #include "runner/results/points.h"
 #include "runner/results/results.h"
 
-namespace grading {
+namespace runner {
 
 // `sheet` is null if nothing was graded.
 std::string JsonReport(const Results& results, const std::vector<Stage>& stages,
                        const ScoreSheet* sheet);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_RESULTS_JSON_REPORT_H_

@@ -8,7 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "runner/system/plain_text.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // Sets the attributes for the cases below `element`.
@@ -72,4 +72,4 @@ void SetTime(pugi::xml_node element, double seconds) {
   SetAttribute(element, "time", absl::StrFormat("%.3f", seconds));
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-namespace grading {
+namespace runner {
 
 class JunitFile {
  public:
@@ -36,6 +36,6 @@ void AddProblem(pugi::xml_node test, const char* kind, std::string_view type,
 void SetAttribute(pugi::xml_node element, const char* name, std::string_view value);
 void SetTime(pugi::xml_node element, double seconds);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_RESULTS_JUNIT_FILE_H_

@@ -8,7 +8,7 @@
 #include "runner/results/junit_file.h"
 #include "runner/results/report_text.h"
 
-namespace grading {
+namespace runner {
 
 std::string JunitReport(const Results& results) {
   JunitFile file;
@@ -36,4 +36,4 @@ std::string JunitReport(const Results& results) {
   return file.Text();
 }
 
-}  // namespace grading
+}  // namespace runner

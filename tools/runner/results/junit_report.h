@@ -12,10 +12,10 @@
 
 #include "runner/results/results.h"
 
-namespace grading {
+namespace runner {
 
 std::string JunitReport(const Results& results);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_RESULTS_JUNIT_REPORT_H_

@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "runner/system/plain_text.h"
 
-namespace grading {
+namespace runner {
 
 void AddOccasions(const TestResult& test, std::vector<sim::Occasions>* sums) {
   for (const Run& run : test.runs) {
@@ -32,4 +32,4 @@ std::string HowOftenDone(const sim::Occasions& occasions) {
   return absl::StrCat("done at ", occasions.done, " of ", Plural(occasions.needed, "occasion"));
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -11,7 +11,7 @@
 #include "runner/results/points.h"
 #include "sim/rule.h"
 
-namespace grading {
+namespace runner {
 
 // Adds the occasions of the test's runs to `sums`, which stay sorted by rule.
 void AddOccasions(const TestResult& test, std::vector<sim::Occasions>* sums);
@@ -26,6 +26,6 @@ bool IsMissing(const sim::Occasions& occasions);
 // "done at 3 of 120 occasions".
 std::string HowOftenDone(const sim::Occasions& occasions);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_RESULTS_MAIN_TASK_H_

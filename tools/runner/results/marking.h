@@ -11,7 +11,7 @@
 
 #include <boost/describe.hpp>
 
-namespace grading {
+namespace runner {
 
 // A named deduction.
 struct RubricItem {
@@ -42,6 +42,6 @@ struct Marking {
 };
 BOOST_DESCRIBE_STRUCT(Marking, (), (assignment, stages, documents, parts))
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_RESULTS_MARKING_H_

@@ -13,7 +13,7 @@
 #include "runner/results/main_task.h"
 #include "sim/rules.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // The pass rate earns the highest step that it reaches. Whole percents make 19 of 20 exactly 95%.
@@ -200,4 +200,4 @@ void CountLabs(ScoreSheet* sheet) {
   }
 }
 
-}  // namespace grading
+}  // namespace runner

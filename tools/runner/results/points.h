@@ -16,7 +16,7 @@
 #include "runner/results/results.h"
 #include "runner/results/scoring_policy.h"
 
-namespace grading {
+namespace runner {
 
 // The rules in short, for the reports of a grading.
 std::string PointsPolicy(const StagePolicies& countings);
@@ -121,6 +121,6 @@ void Recount(const std::vector<Test>& tests, const std::vector<TestResult>& resu
 // Counts the labs' percents again, from the points of the stages.
 void CountLabs(ScoreSheet* sheet);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_RESULTS_POINTS_H_

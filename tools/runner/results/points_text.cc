@@ -16,7 +16,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 constexpr char kMeaningOfSkip[] = R"(
@@ -148,4 +148,4 @@ std::string PointsText(const std::vector<Stage>& stages, const std::vector<Test>
   return text;
 }
 
-}  // namespace grading
+}  // namespace runner

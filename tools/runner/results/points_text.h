@@ -14,7 +14,7 @@
 #include "runner/results/points.h"
 #include "runner/results/results.h"
 
-namespace grading {
+namespace runner {
 
 // One line for each stage with results and for each of its mistakes, and the meaning of a skip if there was one. `tests` are all
 // tests of the stages. Empty if the runs were stopped early. `hidden_points` has the sums of the
@@ -39,6 +39,6 @@ std::map<std::string, double> ShownPrices(const std::vector<Cause>& causes,
 // A line with the numbers of each main task that is missing at most of its occasions.
 std::string MissingTaskLines(const StageScore& score, std::string_view indent);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_RESULTS_POINTS_TEXT_H_

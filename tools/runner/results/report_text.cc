@@ -16,7 +16,7 @@
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 constexpr int kVerdictWidth = 16;
@@ -366,4 +366,4 @@ std::string ScoreSheetText(const ScoreSheet& sheet) {
   return text;
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -15,7 +15,7 @@
 #include "runner/results/points.h"
 #include "runner/results/results.h"
 
-namespace grading {
+namespace runner {
 
 // A table with fixed column widths, so that rows can be printed one by one.
 class TestTable {
@@ -70,6 +70,6 @@ std::string ScoreSheetText(const ScoreSheet& sheet);
 // The first warning of a mistake of C++, or "".
 std::string FirstMisuse(const Results& results);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_RESULTS_REPORT_TEXT_H_

@@ -8,7 +8,7 @@
 #include "runner/system/sort.h"
 #include "sim/rules.h"
 
-namespace grading {
+namespace runner {
 
 bool IsViolation(const sim::Warning& warning, const Run& run) {
   if (warning.kind == sim::Warning::Kind::kRace) return run.Violates(sim::run_rules::kNoRace);
@@ -88,4 +88,4 @@ std::string ReplayLine(const Run& run, std::string_view strategy) {
   return line;
 }
 
-}  // namespace grading
+}  // namespace runner

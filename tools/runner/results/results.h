@@ -16,7 +16,7 @@
 #include "runner/results/verdict.h"
 #include "tests/harness/run_record.h"
 
-namespace grading {
+namespace runner {
 
 using tests::Run;
 using tests::Test;
@@ -108,6 +108,6 @@ inline constexpr std::string_view kDefaultStrategy = "mix";
 // The command that replays this run: "./lab replay Raft2B.Backup --seed 17".
 std::string ReplayLine(const Run& run, std::string_view strategy);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_RESULTS_RESULTS_H_

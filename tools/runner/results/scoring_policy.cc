@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <iterator>
 
-namespace grading {
+namespace runner {
 
 std::optional<ScoringPolicy> ParseScoringPolicy(std::string_view name) {
   const auto* const found = std::ranges::find(kScoringPolicyNames, name);
@@ -18,4 +18,4 @@ ScoringPolicy ScoringPolicyOf(const StagePolicies& countings, std::string_view s
   return found == countings.end() ? ScoringPolicy::kByShare : found->way;
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -15,7 +15,7 @@
 
 #include "runner/results/results.h"
 
-namespace grading {
+namespace runner {
 
 enum class ScoringPolicy { kByShare, kByMistake, kStrict };
 
@@ -38,11 +38,11 @@ BOOST_DESCRIBE_STRUCT(StagePolicy, (), (stage, way))
 using StagePolicies = std::vector<StagePolicy>;
 ScoringPolicy ScoringPolicyOf(const StagePolicies& countings, std::string_view stage);
 
-}  // namespace grading
+}  // namespace runner
 
 template <>
-struct labgob::EnumNames<grading::ScoringPolicy> {
-  static constexpr const auto& names = grading::kScoringPolicyNames;
+struct labgob::EnumNames<runner::ScoringPolicy> {
+  static constexpr const auto& names = runner::kScoringPolicyNames;
 };
 
 #endif  // RAFTLAB_RUNNER_RESULTS_SCORING_POLICY_H_

@@ -18,7 +18,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 using SectionKind = sim::ReportSection::Kind;
@@ -231,4 +231,4 @@ std::string ScreenText(const Screen& screen) {
                       "\n", Fitted(PlainText(below)));
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -13,7 +13,7 @@
 #include "runner/results/points.h"
 #include "runner/results/results.h"
 
-namespace grading {
+namespace runner {
 
 // The mistakes in the order in which to fix them: by the simplest test that shows each, and within one
 // test by price. A crash in most failing tests comes first, because it hides their other results.
@@ -56,6 +56,6 @@ struct Screen {
 // Tells the story of the first mistake, and only mentions the other mistakes.
 std::string ScreenText(const Screen& screen);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_RESULTS_SCREEN_H_

@@ -19,7 +19,7 @@
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 constexpr absl::Duration kRedraw = absl::Milliseconds(100);
@@ -114,4 +114,4 @@ void ProgressBar::Clear() {
   shown_ = false;
 }
 
-}  // namespace grading
+}  // namespace runner

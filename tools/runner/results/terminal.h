@@ -15,7 +15,7 @@
 #include "report/text/wrap.h"
 #include "runner/results/verdict.h"
 
-namespace grading {
+namespace runner {
 
 // Exit codes of the tool. An interrupt adds its signal to kInterrupted: Ctrl-C gives 130.
 enum ExitCode { kPassed = 0, kFailed = 1, kUsage = 2, kFault = 3, kInterrupted = 128 };
@@ -69,6 +69,6 @@ class ProgressBar {
   bool shown_ = false;
 };
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_RESULTS_TERMINAL_H_

@@ -7,7 +7,7 @@
 
 #include "sim/verdict.h"
 
-namespace grading {
+namespace runner {
 
 using sim::Verdict;
 using sim::VerdictFromName;
@@ -28,6 +28,6 @@ constexpr bool IsWrongAnswer(Verdict verdict) {
   return verdict == Verdict::kSafety || verdict == Verdict::kLinearizability;
 }
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_RESULTS_VERDICT_H_

@@ -7,7 +7,7 @@
 #include "absl/strings/match.h"
 #include "runner/solution/tokens.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 std::string BareNameOf(const std::string& path) {
@@ -65,4 +65,4 @@ bool IsOtherVersion(const std::string& other, const Outline& outline, const std:
   return SharesFunction(outline, texts.at(source));
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -11,7 +11,7 @@
 #include "runner/solution/outline.h"
 #include "runner/solution/source_tree.h"
 
-namespace grading {
+namespace runner {
 
 BackupSigns BackupSignsOf(const std::string& source, const Texts& texts);
 
@@ -26,6 +26,6 @@ bool SharesFunction(const Outline& outline, const std::string& text);
 bool IsOtherVersion(const std::string& other, const Outline& outline, const std::string& source,
                     const Texts& texts);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SOLUTION_BACKUPS_H_

@@ -14,7 +14,7 @@
 #include "runner/solution/tokens.h"
 #include "runner/system/sort.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 std::vector<std::string> ComplaintsAbout(MachineTrouble trouble) {
@@ -141,4 +141,4 @@ std::vector<std::string> WarningLines(const std::string& output,
   return warnings;
 }
 
-}  // namespace grading
+}  // namespace runner

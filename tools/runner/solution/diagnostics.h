@@ -14,7 +14,7 @@
 #include "absl/functional/function_ref.h"
 #include "runner/solution/plan.h"
 
-namespace grading {
+namespace runner {
 
 // Makes each path one that opens. It drops `unit_file`, which only includes the sources, and completes the
 // paths of the precompiled header, which are relative to `framework`.
@@ -42,6 +42,6 @@ std::optional<std::string> MissingFieldError(const Compilation& compiled, const 
 std::vector<std::string> WarningLines(const std::string& output,
                                       absl::FunctionRef<std::string(const std::string&)> own_path);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SOLUTION_DIAGNOSTICS_H_

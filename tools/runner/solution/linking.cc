@@ -20,7 +20,7 @@
 #include "runner/system/sort.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // A line of nm has a name, a letter for its type, and further fields. Any other line has the type '?'.
@@ -299,4 +299,4 @@ std::string WhyNotLinked(const Linking& linking,
                       more == 0 ? "" : absl::StrCat(" and ", more, " more"));
 }
 
-}  // namespace grading
+}  // namespace runner

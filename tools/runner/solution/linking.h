@@ -17,7 +17,7 @@
 #include "absl/status/statusor.h"
 #include "runner/labs.h"
 
-namespace grading {
+namespace runner {
 
 // The global symbols of an object file, by their mangled names.
 struct Symbols {
@@ -104,6 +104,6 @@ absl::StatusOr<Linking> ChooseSources(const std::vector<LinkSource>& sources,
 std::string WhyNotLinked(const Linking& linking,
                          absl::FunctionRef<std::string(const std::string&)> demangle);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SOLUTION_LINKING_H_

@@ -24,7 +24,7 @@
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 constexpr char kRequest[] = "request.json";
@@ -285,4 +285,4 @@ std::vector<std::string> LocalTies(const LocalLab& local) { return LastPlanOf(lo
 
 std::vector<std::string> LocalWarnings(const LocalLab& local) { return LastPlanOf(local).warnings; }
 
-}  // namespace grading
+}  // namespace runner

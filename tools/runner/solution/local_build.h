@@ -12,7 +12,7 @@
 
 #include "absl/status/statusor.h"
 
-namespace grading {
+namespace runner {
 
 // A lab in a build folder.
 struct LocalLab {
@@ -43,6 +43,6 @@ std::vector<std::string> LocalTies(const LocalLab& local);
 // "raft/raft.cc:70: declaration of 'log' shadows a member [-Wshadow]".
 std::vector<std::string> LocalWarnings(const LocalLab& local);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SOLUTION_LOCAL_BUILD_H_

@@ -17,7 +17,7 @@
 #include "runner/system/sort.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // Each run of the compiler costs about as much as a small source does. A larger part would save more
@@ -326,4 +326,4 @@ std::string LocalCompiler::PlaceOfSymbol(const std::string& symbol, const Unit& 
   return absl::StrJoin(unit, " or ");
 }
 
-}  // namespace grading
+}  // namespace runner

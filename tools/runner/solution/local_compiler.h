@@ -22,7 +22,7 @@
 #include "runner/solution/source_stamp.h"
 #include "runner/solution/tool_runs.h"
 
-namespace grading {
+namespace runner {
 
 // How the sources of one lab are compiled.
 struct LabCompilation {
@@ -109,6 +109,6 @@ class LocalCompiler : public SolutionCompiler {
   bool has_shown_error_ = false;
 };
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SOLUTION_LOCAL_COMPILER_H_

@@ -13,7 +13,7 @@
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 using CompiledObjects = std::vector<const CompiledObject*>;
@@ -115,4 +115,4 @@ absl::Status WriteCoveredObject(const LocalLab& local, const BuildRequest& reque
   return status.ok() ? WriteIfChanged(record, version) : status;
 }
 
-}  // namespace grading
+}  // namespace runner

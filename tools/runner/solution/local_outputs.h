@@ -20,7 +20,7 @@
 #include "runner/solution/local_build.h"
 #include "runner/solution/remarks.h"
 
-namespace grading {
+namespace runner {
 
 // BUILD/LAB/request.json, as raftlab_describe_solution() writes and explains it.
 struct BuildRequest {
@@ -46,6 +46,6 @@ bool HasOutputs(const LocalLab& local);
 absl::Status WriteCoveredObject(const LocalLab& local, const BuildRequest& request,
                                 const LocalBuild& build);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SOLUTION_LOCAL_OUTPUTS_H_

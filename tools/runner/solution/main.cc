@@ -17,14 +17,14 @@ int main(int argc, char** argv) {
   const std::vector<std::string> words(argv + 1, argv + argc);
   const bool is_covered = words.size() == 3 && words[2] == "--covered";
   if (words.size() != 2 && !is_covered) {
-    return grading::Complain(
+    return runner::Complain(
         absl::InvalidArgumentError("type raftlab_solution BUILD LAB [--covered]."));
   }
-  grading::CatchInterrupts();  // so that the compilers end, too
-  const grading::LocalLab local = {.build = words[0], .lab = words[1]};
+  runner::CatchInterrupts();  // so that the compilers end, too
+  const runner::LocalLab local = {.build = words[0], .lab = words[1]};
   const absl::StatusOr<bool> is_built =
-      is_covered ? grading::BuildCoveredLocally(local) : grading::BuildLocally(local);
-  if (grading::InterruptSignal() != 0) return grading::kInterrupted + grading::InterruptSignal();
-  if (!is_built.ok()) return grading::Complain(is_built.status());
-  return *is_built ? grading::kPassed : grading::kFailed;
+      is_covered ? runner::BuildCoveredLocally(local) : runner::BuildLocally(local);
+  if (runner::InterruptSignal() != 0) return runner::kInterrupted + runner::InterruptSignal();
+  if (!is_built.ok()) return runner::Complain(is_built.status());
+  return *is_built ? runner::kPassed : runner::kFailed;
 }

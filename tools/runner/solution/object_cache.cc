@@ -17,7 +17,7 @@
 #include "runner/solution/records.h"
 #include "runner/system/files.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 bool Exists(const std::string& place) { return access(place.c_str(), F_OK) == 0; }
@@ -164,4 +164,4 @@ absl::Status ObjectCache::Add(CompiledObject object, ObjectRecord record) {
   return WriteRecord(added.stem + ".record", record);
 }
 
-}  // namespace grading
+}  // namespace runner

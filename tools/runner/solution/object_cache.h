@@ -16,7 +16,7 @@
 #include "absl/status/status.h"
 #include "runner/solution/plan.h"
 
-namespace grading {
+namespace runner {
 
 // The result of one run of the compiler.
 struct CompiledObject {
@@ -97,6 +97,6 @@ class ObjectCache {
   std::map<Part, CompiledObject> objects_;
 };
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SOLUTION_OBJECT_CACHE_H_

@@ -10,7 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "runner/solution/tokens.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 using Tokens = std::vector<std::string>;
@@ -211,4 +211,4 @@ bool IsPartOf(std::string_view text, std::string_view whole) {
   return !pieces.empty() && std::ranges::includes(PiecesOf(whole), pieces);
 }
 
-}  // namespace grading
+}  // namespace runner

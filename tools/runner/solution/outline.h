@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-namespace grading {
+namespace runner {
 
 struct Outline {
   std::vector<std::string> includes;  // the paths, without quotes or angle brackets
@@ -42,6 +42,6 @@ bool HaveCommonWord(const std::set<std::string>& some, const std::set<std::strin
 // all stages. Comments, white space and the order of declarations make no difference.
 bool IsPartOf(std::string_view text, std::string_view whole);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SOLUTION_OUTLINE_H_

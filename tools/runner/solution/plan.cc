@@ -17,7 +17,7 @@
 #include "runner/system/sort.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 using Role = LinkSource::Role;
@@ -381,4 +381,4 @@ absl::StatusOr<Plan> BuildSolution(const PlanInput& input, SolutionCompiler* com
   return Planner(input, compiler).Build();
 }
 
-}  // namespace grading
+}  // namespace runner

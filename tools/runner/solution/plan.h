@@ -19,7 +19,7 @@
 #include "runner/solution/source_tree.h"
 #include "runner/solution/units.h"
 
-namespace grading {
+namespace runner {
 
 // The result of the compiler for one unit, or of the linker.
 struct Compilation {
@@ -96,6 +96,6 @@ struct Plan {
 // Builds the servers' library, unless the plan has problems.
 absl::StatusOr<Plan> BuildSolution(const PlanInput& input, SolutionCompiler* compiler);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SOLUTION_PLAN_H_

@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "runner/system/output_file.h"
 
-namespace grading {
+namespace runner {
 
 absl::Status WriteIfChanged(const std::string& path, const std::string& text) {
   const absl::StatusOr<std::string> old = ReadTextFile(path);
@@ -21,4 +21,4 @@ std::string FingerprintOf(const std::string& text) {
   return absl::StrCat(absl::Hex(std::hash<std::string>()(text), absl::kZeroPad16));
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -12,7 +12,7 @@
 #include "labgob/json.h"
 #include "runner/system/files.h"
 
-namespace grading {
+namespace runner {
 
 // Keeps the file's date if it has this text already, so that ninja builds nothing again.
 absl::Status WriteIfChanged(const std::string& path, const std::string& text);
@@ -33,6 +33,6 @@ T ReadRecord(const std::string& path) {
 // A short digest that tells versions in one build folder apart. It is no defence against an attacker.
 std::string FingerprintOf(const std::string& text);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SOLUTION_RECORDS_H_

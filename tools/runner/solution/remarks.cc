@@ -17,7 +17,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // "raft/a.h", or "raft/a.h and 2 more files".
@@ -299,4 +299,4 @@ std::vector<std::string> MissingInGit(const std::string& top,
   return remarks;
 }
 
-}  // namespace grading
+}  // namespace runner

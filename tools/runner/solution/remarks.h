@@ -12,7 +12,7 @@
 #include "runner/solution/local_compiler.h"
 #include "runner/solution/plan.h"
 
-namespace grading {
+namespace runner {
 
 // A plan with all that it was made from.
 struct LocalBuild {
@@ -47,6 +47,6 @@ absl::StatusOr<std::vector<std::string>> MissingAtGrader(
 std::vector<std::string> MissingInGit(const std::string& top,
                                       const std::vector<std::string>& files);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SOLUTION_REMARKS_H_

@@ -7,7 +7,7 @@
 #include "runner/solution/outline.h"
 #include "runner/solution/source_set.h"
 
-namespace grading {
+namespace runner {
 
 std::set<std::string> FindUntouched(const Texts& texts, const std::vector<std::string>& listed,
                                     const std::string& tree) {
@@ -24,4 +24,4 @@ std::set<std::string> FindUntouched(const Texts& texts, const std::vector<std::s
   return untouched;
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -12,12 +12,12 @@
 
 #include "runner/solution/source_tree.h"
 
-namespace grading {
+namespace runner {
 
 // Returns those of the `listed` sources that are a part of their skeleton in `tree`.
 std::set<std::string> FindUntouched(const Texts& texts, const std::vector<std::string>& listed,
                                     const std::string& tree);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SOLUTION_SKELETONS_H_

@@ -13,7 +13,7 @@
 #include "runner/system/files.h"
 #include "runner/system/tool_path.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 bool IsIn(const std::vector<std::string>& words, const std::string& word) {
@@ -171,4 +171,4 @@ std::vector<std::string> LinkerOptions(const std::string& top) {
           absl::StrCat("--version-script=", top, "/", kExports)};
 }
 
-}  // namespace grading
+}  // namespace runner

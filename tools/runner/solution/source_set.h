@@ -12,7 +12,7 @@
 #include "runner/labs.h"
 #include "runner/solution/source_tree.h"
 
-namespace grading {
+namespace runner {
 
 // Students' own builds include this header before each file.
 inline constexpr char kPrecompiled[] = "cmake/precompiled.h";
@@ -75,6 +75,6 @@ std::vector<std::string> IncludeOptions(const SourceSet& source_set, const std::
 // The options that link objects to the servers' library. `top` has the given files.
 std::vector<std::string> LinkerOptions(const std::string& top = ".");
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SOLUTION_SOURCE_SET_H_

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <sys/stat.h>
 
-namespace grading {
+namespace runner {
 namespace {
 
 std::optional<absl::Time> CtimeOf(const std::string& place) {
@@ -38,4 +38,4 @@ bool SourceStamp::IsIntact(const std::vector<std::string>& inputs) const {
   });
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -10,7 +10,7 @@
 #include "absl/time/clock.h"
 #include "runner/solution/source_tree.h"
 
-namespace grading {
+namespace runner {
 
 // Remembers the ctime of each file that is looked up, and of its folders. Unlike the text or the mtime, the
 // ctime also reveals a change that was undone.
@@ -32,6 +32,6 @@ inline absl::Status FilesChanged() {
   return absl::AbortedError("your files changed while the command was running. Run it again.");
 }
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SOLUTION_SOURCE_STAMP_H_

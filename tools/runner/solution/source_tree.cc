@@ -16,7 +16,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 namespace fs = std::filesystem;
@@ -196,4 +196,4 @@ bool IsPortablePath(const std::string& path) {
 
 std::string TopFolderOf(const std::string& path) { return path.substr(0, path.find('/')); }
 
-}  // namespace grading
+}  // namespace runner

@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-namespace grading {
+namespace runner {
 
 // The texts of files, by their paths in the tree: "raft/raft.h".
 using Texts = std::map<std::string, std::string>;
@@ -81,6 +81,6 @@ bool IsPortablePath(const std::string& path);
 // "raft" for "raft/util/log.h".
 std::string TopFolderOf(const std::string& path);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SOLUTION_SOURCE_TREE_H_

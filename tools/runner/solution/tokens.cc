@@ -7,7 +7,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 std::string_view WithoutByteOrderMark(std::string_view text) {
@@ -95,4 +95,4 @@ std::vector<std::string> TokensOf(std::string_view text) {
   return tokens;
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace grading {
+namespace runner {
 
 // The text without comments and white space. So a skeleton stays the same if an editor changes its
 // line ends or its indentation.
@@ -29,6 +29,6 @@ struct NumberedToken {
 // Unlike TokensOf(), this keeps the tokens of a preprocessor line apart. They point into `text`.
 std::vector<NumberedToken> NumberedTokensOf(std::string_view text);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SOLUTION_TOKENS_H_

@@ -14,7 +14,7 @@
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 struct RunningTool {
@@ -88,4 +88,4 @@ int CompilerJobs() {
   return sched_getaffinity(0, sizeof(cores), &cores) == 0 ? CPU_COUNT(&cores) : 1;
 }
 
-}  // namespace grading
+}  // namespace runner

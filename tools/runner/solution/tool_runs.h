@@ -11,7 +11,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 
-namespace grading {
+namespace runner {
 
 using ToolCommand = std::vector<std::string>;
 
@@ -35,6 +35,6 @@ absl::StatusOr<std::string> OutputOfTool(const ToolCommand& command);
 // The number of compilers that may run at once. The launcher decides it.
 int CompilerJobs();
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SOLUTION_TOOL_RUNS_H_

@@ -8,7 +8,7 @@
 
 #include "runner/labs.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // The file that `#include "name"` means in `path`, if `outlines` has that file.
@@ -96,4 +96,4 @@ std::string TextOfUnit(const Unit& unit) {
   return "#include \"" + absl::StrJoin(unit, "\"\n#include \"") + "\"\n";
 }
 
-}  // namespace grading
+}  // namespace runner

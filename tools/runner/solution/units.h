@@ -16,7 +16,7 @@
 
 #include "runner/solution/outline.h"
 
-namespace grading {
+namespace runner {
 
 // The sources of one run of the compiler. Most units have a single source.
 using Unit = std::vector<std::string>;
@@ -42,6 +42,6 @@ bool IsDivisible(const Unit& unit, const Outlines& outlines);
 // The text of a file that includes the sources.
 std::string TextOfUnit(const Unit& unit);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SOLUTION_UNITS_H_

@@ -8,7 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // Removes one character from `text`. Each kind of line end becomes '\n'.
@@ -82,4 +82,4 @@ absl::StatusOr<std::vector<std::vector<std::string>>> ParseCsv(
   return rows;
 }
 
-}  // namespace grading
+}  // namespace runner

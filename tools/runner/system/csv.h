@@ -12,7 +12,7 @@
 
 #include "absl/status/statusor.h"
 
-namespace grading {
+namespace runner {
 
 struct CsvRecord {
   int line = 0;  // the first line of the record, from 1
@@ -28,6 +28,6 @@ std::vector<CsvRecord> SplitCsv(std::string_view text, char separator);
 absl::StatusOr<std::vector<std::vector<std::string>>> ParseCsv(
     std::string_view text, const std::vector<std::string>& header, const std::string& name);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SYSTEM_CSV_H_

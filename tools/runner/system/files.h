@@ -14,7 +14,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
-namespace grading {
+namespace runner {
 
 // The content of the regular file `name` in the open folder (or AT_FDCWD). Nothing if the file is
 // larger than `most` bytes, is not a regular file (a symbolic link, for example), or cannot be
@@ -67,6 +67,6 @@ class ScratchFolder {
   std::string path_;
 };
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SYSTEM_FILES_H_

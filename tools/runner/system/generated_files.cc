@@ -19,7 +19,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // The digests that each file may have, by its name. A line of a record is "NAME<tab>DIGESTS".
@@ -125,4 +125,4 @@ absl::StatusOr<bool> IsRecorded(const std::string& path) {
   return digests.contains(NameInRecord(path));
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -18,7 +18,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
-namespace grading {
+namespace runner {
 
 // The usual record of a file, which is a hidden file in the same folder.
 std::string RecordBeside(const std::string& path);
@@ -39,6 +39,6 @@ absl::Status AdoptFile(const std::string& record, const std::string& path);
 // Does the usual record have any digest for this file?
 absl::StatusOr<bool> IsRecorded(const std::string& path);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SYSTEM_GENERATED_FILES_H_

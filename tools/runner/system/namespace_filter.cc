@@ -13,7 +13,7 @@
 #include "absl/strings/str_format.h"
 #include "runner/system/files.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 bool IsProcSysReadOnly() {
@@ -64,4 +64,4 @@ std::vector<std::string> BubblewrapWithoutUserNamespaces() {
   return {"bash", "--norc", "-c", kScript, escaped};
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -10,12 +10,12 @@
 #include <string>
 #include <vector>
 
-namespace grading {
+namespace runner {
 
 // Returns the beginning of a command that starts bubblewrap and forbids user namespaces inside it.
 // Further options of bubblewrap may follow, and they must include --unshare-user.
 std::vector<std::string> BubblewrapWithoutUserNamespaces();
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SYSTEM_NAMESPACE_FILTER_H_

@@ -16,7 +16,7 @@
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // Does the error show a path that the user cannot write, and no fault of the machine?
@@ -166,4 +166,4 @@ absl::Status MakeFolder(const std::string& option, const std::string& path) {
                                                  "; name one that you can write."));
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -14,7 +14,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
-namespace grading {
+namespace runner {
 
 class OutputFile {
  public:
@@ -71,6 +71,6 @@ absl::Status WriteReport(const std::string& path, std::string_view text);
 // Makes the folder and all missing folders above it.
 absl::Status MakeFolder(const std::string& option, const std::string& path);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SYSTEM_OUTPUT_FILE_H_

@@ -7,7 +7,7 @@
 #include "boost/locale/utf.hpp"
 #include "tests/harness/plural.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 namespace utf = boost::locale::utf;
@@ -66,4 +66,4 @@ std::string WithCommas(int64_t number) {
 
 std::string Plural(int64_t count, std::string_view noun) { return tests::Counted(count, noun); }
 
-}  // namespace grading
+}  // namespace runner

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-namespace grading {
+namespace runner {
 
 // Returns well-formed UTF-8, with newline and tab as the only control characters. U+FFFD replaces
 // invalid bytes, all other control characters, characters that change the direction of text,
@@ -28,6 +28,6 @@ std::string WithCommas(int64_t number);
 // "1 seed", "10 seeds".
 std::string Plural(int64_t count, std::string_view noun);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SYSTEM_PLAIN_TEXT_H_

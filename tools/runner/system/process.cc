@@ -21,7 +21,7 @@
 #include "runner/system/status_macros.h"
 #include "sim/isolation/fair_clock.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // A child that has closed its output gets this long to end by itself.
@@ -215,4 +215,4 @@ absl::Status Exec(const std::vector<std::string>& command) {
   return ErrnoStatus(absl::StrCat("start ", command[0]));
 }
 
-}  // namespace grading
+}  // namespace runner

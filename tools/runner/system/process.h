@@ -14,7 +14,7 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 
-namespace grading {
+namespace runner {
 
 // From now on, Ctrl-C and SIGTERM are only noted, so that the tool can print its results so far.
 void CatchInterrupts();
@@ -91,6 +91,6 @@ absl::StatusOr<int> RunInForeground(const std::vector<std::string>& command);
 // Replaces this process by `command`, found in PATH. Returns only on failure.
 absl::Status Exec(const std::vector<std::string>& command);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SYSTEM_PROCESS_H_

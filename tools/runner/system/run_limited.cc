@@ -25,7 +25,7 @@
 #include "sim/isolation/fair_clock.h"
 #include "sim/isolation/old_systems.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 // A supervisor that still runs this long after the wall-clock limit is killed itself.
@@ -180,4 +180,4 @@ absl::StatusOr<LimitedRun> RunLimited(const std::vector<std::string>& command,
   return run;
 }
 
-}  // namespace grading
+}  // namespace runner

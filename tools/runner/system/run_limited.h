@@ -12,7 +12,7 @@
 #include "absl/status/statusor.h"
 #include "runner/system/sandbox.h"
 
-namespace grading {
+namespace runner {
 
 struct LimitedRun {
   std::string end;    // "", "ended with exit code 1", "was killed by signal 11 (...)"
@@ -35,6 +35,6 @@ absl::StatusOr<LimitedRun> RunLimited(const std::vector<std::string>& command,
                                       const SandboxLimits& limits,
                                       Streams streams = Streams::kOutputAndErrors);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SYSTEM_RUN_LIMITED_H_

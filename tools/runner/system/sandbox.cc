@@ -21,7 +21,7 @@
 #include "runner/system/run_limited.h"
 #include "runner/system/tool_path.h"
 
-namespace grading {
+namespace runner {
 namespace {
 
 using Words = std::vector<std::string>;
@@ -300,4 +300,4 @@ absl::Status GiveToSandbox(const std::string& folder) {
       absl::StrCat("cannot give ", folder, " to the sandbox: ", std::strerror(errno)));
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -20,7 +20,7 @@
 #include "absl/time/time.h"
 #include "runner/system/files.h"
 
-namespace grading {
+namespace runner {
 
 // A value of 0 means no limit.
 struct SandboxLimits {
@@ -100,6 +100,6 @@ void HideFromSandbox(const std::string& path);
 // Makes a new, empty folder writable for sandboxed programs.
 absl::Status GiveToSandbox(const std::string& folder);
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SYSTEM_SANDBOX_H_

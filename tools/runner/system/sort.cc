@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <numeric>
 
-namespace grading {
+namespace runner {
 
 std::vector<size_t> SortedIndices(size_t count, absl::FunctionRef<bool(size_t, size_t)> is_before) {
   std::vector<size_t> indices(count);
@@ -14,4 +14,4 @@ std::vector<size_t> SortedIndices(size_t count, absl::FunctionRef<bool(size_t, s
   return indices;
 }
 
-}  // namespace grading
+}  // namespace runner

@@ -12,7 +12,7 @@
 
 #include "absl/functional/function_ref.h"
 
-namespace grading {
+namespace runner {
 
 // Returns the indices below `count` in sorted order.
 std::vector<size_t> SortedIndices(size_t count, absl::FunctionRef<bool(size_t, size_t)> is_before);
@@ -29,6 +29,6 @@ void Sort(std::vector<T>& items, Less less = {}, Key key = {}) {
   items.swap(sorted);
 }
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SYSTEM_SORT_H_

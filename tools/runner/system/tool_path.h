@@ -9,7 +9,7 @@
 #include <filesystem>
 #include <string>
 
-namespace grading {
+namespace runner {
 
 // Returns the current path of a tool that was at `at_build` when this program was built. The portable
 // archive comes from another machine, so its launcher names the folder of the tools.
@@ -18,6 +18,6 @@ inline std::string ToolPath(const std::filesystem::path& at_build) {
   return folder == nullptr ? at_build : folder / at_build.filename();
 }
 
-}  // namespace grading
+}  // namespace runner
 
 #endif  // RAFTLAB_RUNNER_SYSTEM_TOOL_PATH_H_
