@@ -154,7 +154,7 @@ function(raftlab_program name main)
   target_precompile_headers(${name} REUSE_FROM raftlab_precompiled)
 endfunction()
 
-# raftlab_embed(TARGET FILES...): the target's sources may include "grading/reports/page.css.h", for example, which has the
+# raftlab_embed(TARGET FILES...): the target's sources may include "grading/reports/html/page.css.h", for example, which has the
 # text of the file page.css as the constant embedded::page_css. So a program finds its pages on every machine.
 function(raftlab_embed target)
   foreach(file ${ARGN})

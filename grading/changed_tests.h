@@ -5,7 +5,7 @@
 #ifndef RAFTLAB_GRADING_CHANGED_TESTS_H_
 #define RAFTLAB_GRADING_CHANGED_TESTS_H_
 
-#include "grading/gradebook/store.h"
+#include "grading/gradebook/store/store.h"
 #include "grading/reports/staff_commands.h"
 #include "grading/tables/text.h"
 #include "runner/catalog.h"

@@ -13,8 +13,8 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "grading/commands.h"
-#include "grading/gradebook/store.h"
+#include "grading/commands/commands.h"
+#include "grading/gradebook/store/store.h"
 
 namespace grading {
 

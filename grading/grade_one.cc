@@ -8,12 +8,12 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
-#include "grading/gradebook/store.h"
+#include "grading/gradebook/store/store.h"
 #include "grading/migrations/old_releases.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/review.h"
 #include "grading/stage_runs.h"
-#include "grading/submissions/machine_faults.h"
+#include "grading/submissions/compile/machine_faults.h"
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "grading/submissions/student_build.h"
+#include "grading/submissions/compile/student_build.h"
 #include "runner/catalog.h"
 
 namespace grading {

@@ -5,7 +5,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
-#include "grading/gradebook/grading_log.h"
+#include "grading/gradebook/store/grading_log.h"
 #include "grading/make_plan.h"
 #include "grading/tables/folders.h"
 #include "labgob/json.h"

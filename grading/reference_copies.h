@@ -9,7 +9,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "grading/gradebook/store.h"
+#include "grading/gradebook/store/store.h"
 #include "grading/reports/class_summary.h"
 
 namespace grading {

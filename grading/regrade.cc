@@ -10,7 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
-#include "grading/gradebook/store.h"
+#include "grading/gradebook/store/store.h"
 #include "grading/reports/review.h"
 #include "grading/stage_runs.h"
 #include "grading/students/owners.h"

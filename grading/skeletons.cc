@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "grading/course_site.h"
-#include "grading/gradebook/store.h"
+#include "grading/commands/course_site.h"
+#include "grading/gradebook/store/store.h"
 #include "grading/reports/gradebook.h"
 #include "labgob/json.h"
 #include "runner/system/files.h"

@@ -13,7 +13,7 @@
 
 #include "absl/status/statusor.h"
 #include "grading/grade_one.h"
-#include "grading/submissions/student_build.h"
+#include "grading/submissions/compile/student_build.h"
 #include "runner/feedback/isolation.h"
 
 namespace grading {

@@ -13,7 +13,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "grading/grade_one.h"
-#include "grading/gradebook/stored_result.h"
+#include "grading/gradebook/store/stored_result.h"
 #include "grading/stage_build.h"
 
 namespace grading {

@@ -9,9 +9,9 @@
 #include <optional>
 #include <vector>
 
-#include "grading/gradebook/late_policy.h"
-#include "grading/gradebook/policy_rows.h"
-#include "grading/gradebook/stored_result.h"
+#include "grading/gradebook/policy/late_policy.h"
+#include "grading/gradebook/policy/policy_rows.h"
+#include "grading/gradebook/store/stored_result.h"
 
 namespace grading {
 

@@ -11,7 +11,7 @@
 
 #include "grading/gradebook/cell_points.h"
 #include "grading/gradebook/choice_findings.h"
-#include "grading/gradebook/hand_marks.h"
+#include "grading/gradebook/marks/hand_marks.h"
 #include "grading/reports/review.h"
 #include "runner/system/sort.h"
 

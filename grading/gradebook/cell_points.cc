@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "grading/gradebook/hand_marks.h"
-#include "grading/gradebook/marked_works.h"
+#include "grading/gradebook/marks/hand_marks.h"
+#include "grading/gradebook/marks/marked_works.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
 #include "grading/reports/marks_view.h"

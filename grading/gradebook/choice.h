@@ -4,7 +4,7 @@
 //
 // The ranking is a short list of named rules. Some rules leave attempts out, and the others say which
 // of two attempts is preferred. docs/deadlines.md has a worked example for each rule, and
-// selftest/grading/gradebook_examples_test.cc runs these examples.
+// selftest/grading/gradebook/examples_test.cc runs these examples.
 
 #ifndef RAFTLAB_GRADING_GRADEBOOK_CHOICE_H_
 #define RAFTLAB_GRADING_GRADEBOOK_CHOICE_H_
@@ -14,8 +14,8 @@
 #include <string>
 #include <vector>
 
-#include "grading/gradebook/late_policy.h"
-#include "grading/gradebook/stored_result.h"
+#include "grading/gradebook/policy/late_policy.h"
+#include "grading/gradebook/store/stored_result.h"
 #include "grading/gradebook/student_grade.h"
 
 namespace grading {

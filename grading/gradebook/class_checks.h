@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "grading/gradebook/assignments.h"
+#include "grading/gradebook/policy/assignments.h"
 #include "grading/gradebook/student_grade.h"
 #include "grading/tables/text.h"
 

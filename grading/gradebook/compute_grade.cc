@@ -7,13 +7,13 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "grading/gradebook/adjustments.h"
-#include "grading/gradebook/free_days.h"
 #include "grading/gradebook/late_checks.h"
-#include "grading/gradebook/late_policy.h"
-#include "grading/gradebook/unclear_rows.h"
+#include "grading/gradebook/marks/work_versions.h"
+#include "grading/gradebook/policy/adjustments.h"
+#include "grading/gradebook/policy/free_days.h"
+#include "grading/gradebook/policy/late_policy.h"
+#include "grading/gradebook/policy/unclear_rows.h"
 #include "grading/gradebook/upload_checks.h"
-#include "grading/gradebook/work_versions.h"
 #include "runner/system/sort.h"
 
 namespace grading {

@@ -14,11 +14,11 @@
 #include <string>
 #include <vector>
 
-#include "grading/gradebook/assignments.h"
 #include "grading/gradebook/choice.h"
-#include "grading/gradebook/decisions.h"
-#include "grading/gradebook/mark_sheets.h"
-#include "grading/gradebook/policy_rows.h"
+#include "grading/gradebook/marks/mark_sheets.h"
+#include "grading/gradebook/policy/assignments.h"
+#include "grading/gradebook/policy/decisions.h"
+#include "grading/gradebook/policy/policy_rows.h"
 #include "grading/gradebook/student_grade.h"
 #include "grading/model/grade.h"
 #include "runner/catalog.h"

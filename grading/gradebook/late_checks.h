@@ -8,7 +8,7 @@
 
 #include <vector>
 
-#include "grading/gradebook/late_policy.h"
+#include "grading/gradebook/policy/late_policy.h"
 #include "grading/gradebook/student_grade.h"
 
 namespace grading {

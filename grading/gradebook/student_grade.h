@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "grading/gradebook/policy_rows.h"
-#include "grading/gradebook/stored_result.h"
+#include "grading/gradebook/policy/policy_rows.h"
+#include "grading/gradebook/store/stored_result.h"
 #include "grading/model/grade.h"
 
 namespace grading {

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "grading/gradebook/assignments.h"
 #include "grading/gradebook/choice.h"
+#include "grading/gradebook/policy/assignments.h"
 
 namespace grading {
 

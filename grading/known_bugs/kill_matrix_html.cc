@@ -5,7 +5,7 @@
 #include "absl/strings/str_join.h"
 #include "grading/known_bugs/kill_matrix.css.h"
 #include "grading/known_bugs/kill_matrix_report.h"
-#include "grading/reports/html_page.h"
+#include "grading/reports/html/html_page.h"
 #include "runner/system/plain_text.h"
 
 namespace grading {

@@ -10,7 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "grading/migrations/format_3.h"
 #include "grading/migrations/old_sentences.h"
-#include "grading/reports/grade_json.h"
+#include "grading/reports/exports/grade_json.h"
 #include "labgob/json.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/status_macros.h"

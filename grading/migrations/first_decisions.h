@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "grading/gradebook/decisions.h"
+#include "grading/gradebook/policy/decisions.h"
 #include "grading/model/grade.h"
 
 namespace grading {

@@ -12,7 +12,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "grading/gradebook/time_zone.h"
+#include "grading/gradebook/policy/time_zone.h"
 #include "grading/reports/grade_view.h"
 #include "grading/tables/times.h"
 #include "labgob/json.h"

@@ -10,8 +10,8 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
-#include "grading/gradebook/settings.h"
-#include "grading/gradebook/store.h"
+#include "grading/gradebook/store/settings.h"
+#include "grading/gradebook/store/store.h"
 
 namespace grading {
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "grading/gradebook/stored_result.h"
+#include "grading/gradebook/store/stored_result.h"
 #include "grading/model/grade.h"
 
 namespace grading {

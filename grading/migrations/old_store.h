@@ -12,7 +12,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "grading/gradebook/store.h"
+#include "grading/gradebook/store/store.h"
 
 namespace grading {
 

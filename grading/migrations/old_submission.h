@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "grading/gradebook/log_records.h"
+#include "grading/gradebook/store/log_records.h"
 #include "grading/migrations/old_results.h"
 
 namespace grading {

@@ -8,7 +8,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "grading/reports/csv_row.h"
+#include "grading/reports/exports/csv_row.h"
 #include "grading/reports/stored_sections.h"
 #include "grading/students/owners.h"
 #include "grading/tables/table.h"

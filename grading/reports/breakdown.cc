@@ -6,7 +6,7 @@
 #include <span>
 
 #include "absl/strings/str_join.h"
-#include "grading/reports/csv_row.h"
+#include "grading/reports/exports/csv_row.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
 

@@ -21,7 +21,7 @@
 #include "absl/status/status.h"
 #include "grading/model/grade.h"
 #include "grading/reports/class_summary.h"
-#include "grading/reports/columns.h"
+#include "grading/reports/exports/columns.h"
 #include "grading/reports/gradebook_cells.h"
 #include "grading/reports/graded_source.h"
 #include "grading/reports/secret_seeds.h"

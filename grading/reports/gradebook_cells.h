@@ -15,8 +15,8 @@
 #include <string>
 #include <vector>
 
-#include "grading/reports/columns.h"
 #include "grading/reports/export_record.h"
+#include "grading/reports/exports/columns.h"
 #include "grading/reports/secret_seeds.h"
 #include "grading/reports/staff_commands.h"
 #include "grading/tables/remarks.h"

@@ -9,7 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "grading/reports/export.h"
 #include "grading/reports/grade_view.h"
-#include "grading/reports/line_diff.h"
+#include "grading/reports/html/line_diff.h"
 #include "grading/tables/folders.h"
 #include "grading/tables/text.h"
 #include "runner/documents/documents.h"

@@ -9,8 +9,8 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
-#include "grading/reports/csv_row.h"
 #include "grading/reports/export.h"
+#include "grading/reports/exports/csv_row.h"
 #include "grading/tables/folders.h"
 #include "runner/solution/source_set.h"
 #include "runner/system/files.h"

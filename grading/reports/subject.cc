@@ -8,7 +8,7 @@
 #include <map>
 #include <type_traits>
 
-#include "grading/reports/grade_json.h"
+#include "grading/reports/exports/grade_json.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "grading/submissions/entries.h"
+#include "grading/submissions/entries/entries.h"
 #include "grading/submissions/intake.h"
 
 namespace grading {

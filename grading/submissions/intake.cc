@@ -10,11 +10,11 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "grading/submissions/compile/machine_faults.h"
 #include "grading/submissions/crypto.h"
-#include "grading/submissions/entries.h"
+#include "grading/submissions/entries/entries.h"
 #include "grading/submissions/file_names.h"
 #include "grading/submissions/found_documents.h"
-#include "grading/submissions/machine_faults.h"
 #include "grading/submissions/plain_files.h"
 #include "grading/submissions/selection.h"
 #include "grading/submissions/source_text.h"

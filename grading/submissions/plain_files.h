@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "grading/submissions/entries.h"
+#include "grading/submissions/entries/entries.h"
 
 namespace grading {
 

@@ -18,8 +18,8 @@
 #include <string_view>
 #include <vector>
 
-#include "grading/submissions/entries.h"
-#include "grading/submissions/entry_tree.h"
+#include "grading/submissions/entries/entries.h"
+#include "grading/submissions/entries/entry_tree.h"
 #include "grading/submissions/intake.h"
 #include "runner/commands/submit_note.h"
 

@@ -15,7 +15,7 @@ _ASSIGNMENT_KEYS = ("name", "stages", "due", "last_day", *marking.KEYS)
 # Each key of [late], with its largest value. The grader knows it as the row of deadlines.csv with the same words.
 _LATE_KEYS = {"percent_a_day": 100, "free_days": 1000, "grace_minutes": 24 * 60}
 _ORDER_KEY = "free_days_order"
-# The orders of grading/gradebook/free_days_order.h, as the course's website explains them.
+# The orders of grading/gradebook/policy/free_days_order.h, as the course's website explains them.
 FREE_DAYS_ORDERS = {
     "deadline": "Free days are applied automatically to late assignments, in the order of their deadlines. "
                 "A late resubmission uses them only if they would not save more test points on a later assignment.",

@@ -3,7 +3,7 @@ set(python ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR} RAFTLAB=${to
     HANDOUT_WORK=${PROJECT_BINARY_DIR}/handout-test LAB_NO_PRACTICE=1 python3 -B)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 raftlab_check(course_folder ABOUT handout/course handout/pages ${graded_tests} COMMAND ${python} ${here}/folder_test.py)
-raftlab_check(shared_facts ABOUT handout/course handout/assignments.py tools/launcher/environment.py grading/commands.h
+raftlab_check(shared_facts ABOUT handout/course handout/assignments.py tools/launcher/environment.py grading/commands/commands.h
               tests/harness/seeds.h tests/harness/registry.h tools/runner/results
               COMMAND ${python} ${here}/shared_facts_test.py)
 raftlab_check(course_published ABOUT handout/course handout/pages docs/syllabus.md tests/raft tools/publish
@@ -18,7 +18,7 @@ raftlab_check(course_top_files ABOUT handout/course handout/tree.py handout/leak
 raftlab_check(output_folder ABOUT tools/publish COMMAND ${python} ${here}/output_folder_test.py)
 if(TARGET raftlab_student_package)  # only that build has the archives
   raftlab_check(course_scenario ABOUT handout/course tests/play tests/raft/play tests/raft/variants
-                      tests/harness grading/export_command.cc
+                      tests/harness grading/commands/export_command.cc
                 COMMAND ${python} ${here}/linked_test.py Everyday)
   raftlab_check(course_helpers ABOUT handout/course COMMAND ${python} ${here}/helpers_test.py SymbolsTest Everyday)
   raftlab_check(course_helpers_long LONG COMMAND ${python} ${here}/helpers_test.py Long)

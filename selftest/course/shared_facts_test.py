@@ -42,7 +42,7 @@ class SharedFactsTest(unittest.TestCase):
             self.assertCountEqual(written, shape)
 
     def test_orders_of_free_days(self) -> None:
-        names = found_in("grading/gradebook/free_days_order.cc", r"kFreeDaysOrders\[\] = (.*)")
+        names = found_in("grading/gradebook/policy/free_days_order.cc", r"kFreeDaysOrders\[\] = (.*)")
         self.assertCountEqual(re.findall(r"[\w-]+", names), schedule.FREE_DAYS_ORDERS)
         manual = (ROOT / "docs/deadlines.md").read_text().replace("\n> ", " ")
         on_website = schedule.Schedule([], {"free_days": 3}, "", "deadline").explained("3 free days")

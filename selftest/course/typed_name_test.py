@@ -18,9 +18,9 @@ from handout.labs import ROOT, lab_of, load_labs
 from handout.usage_error import COMMAND, UsageError, Verbatim, with_typed_name
 
 # These write to the terminal without Print(), Complain() or Say(). Each has no command, or calls WithTypedName().
-DIRECT_WRITERS = {"grading/export_command.cc", "grading/grade_class.cc", "grading/lend_command.cc",
+DIRECT_WRITERS = {"grading/commands/export_command.cc", "grading/grade_class.cc", "grading/commands/lend_command.cc",
                   "grading/migrations/unrecorded_reports.cc", "tools/runner/system/generated_files.cc",
-                  "grading/stage_build.cc", "grading/gradebook/folder_lock.cc", "tools/command_line/arguments.cc",
+                  "grading/stage_build.cc", "grading/gradebook/store/folder_lock.cc", "tools/command_line/arguments.cc",
                   "tools/runner/commands/replay_command.cc", "tools/runner/results/terminal.cc",
                   "tools/runner/solution/local_build.cc", "tools/serve/command/banner.cc", "tools/serve/say.cc"}
 

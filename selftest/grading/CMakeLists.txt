@@ -1,25 +1,19 @@
 raftlab_program(made_up_class made_up_class.cc reports)
 
-raftlab_unit_test(reports_test
-  SOURCES exporters_test.cc export_test.cc grade_json_test.cc gradebook_test.cc html_test.cc kill_matrix_test.cc
-          judge_version_test.cc lost_points_test.cc markdown_test.cc mutant_test.cc platforms_test.cc scheduling_test.cc source_test.cc
-          stored_runs_test.cc
+file(GLOB sources CONFIGURE_DEPENDS reports/*_test.cc)
+raftlab_unit_test(reports_test SOURCES ${sources}
   ABOUT selftest/grading/testdata DEPS grading)
 target_compile_definitions(reports_test PRIVATE RAFTLAB_GOLDENS="${CMAKE_CURRENT_SOURCE_DIR}/testdata/reports"
                                                 FAKE_TESTS="$<TARGET_FILE:fake_tests>")
 add_dependencies(reports_test fake_tests)
 
-raftlab_unit_test(gradebook_test
-  SOURCES tables_test.cc gradebook_arrivals_test.cc gradebook_examples_test.cc gradebook_git_test.cc gradebook_order_test.cc gradebook_people_test.cc gradebook_property_test.cc
-          gradebook_exports_test.cc gradebook_totals_test.cc gradebook_invariants_test.cc gradebook_marks_test.cc gradebook_regrade_test.cc gradebook_rules_test.cc whole_semester_test.cc
-          gradebook_audience_test.cc gradebook_notices_test.cc gradebook_uploads_test.cc gradebook_causes_test.cc gradebook_seeds_test.cc
-          gradebook_unknowns_test.cc
+file(GLOB sources CONFIGURE_DEPENDS gradebook/*_test.cc)
+raftlab_unit_test(gradebook_test SOURCES ${sources}
   ABOUT docs/deadlines.md selftest/grading/testdata DEPS gradebook)
 target_compile_definitions(gradebook_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
-raftlab_unit_test(submissions_test
-  SOURCES added_files_test.cc archive_test.cc crypto_test.cc documents_test.cc intake_test.cc selection_test.cc skeletons_test.cc
-          shared_build_test.cc split_build_test.cc student_build_test.cc submissions_test.cc suspicious_test.cc units_test.cc
+file(GLOB sources CONFIGURE_DEPENDS submissions/*_test.cc)
+raftlab_unit_test(submissions_test SOURCES ${sources}
   LONG StudentBuildTest.TheReferenceBuilds StudentBuildTest.AServiceOn* StudentBuildTest.ShardsDoNot*
        StudentBuildTest.*Bomb* StudentBuildTest.ALargeObject* SplitBuildTest.Stray* SplitBuildTest.Rivals* SplitBuildTest.TheWork*
        SharedBuildTest.TheReference* SharedBuildTest.AGivenSourceFinds*

@@ -12,9 +12,9 @@
 #include "absl/status/status.h"
 #include "grading/model/grade.h"
 #include "grading/reports/export.h"
-#include "grading/reports/grade_json.h"
+#include "grading/reports/exports/grade_json.h"
+#include "grading/reports/exports/gradebook_csv.h"
 #include "grading/reports/gradebook.h"
-#include "grading/reports/gradebook_csv.h"
 #include "selftest/runner/some_results.h"
 
 namespace grading {

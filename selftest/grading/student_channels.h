@@ -14,10 +14,10 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_split.h"
-#include "grading/reports/feedback.h"
-#include "grading/reports/html_reports.h"
-#include "grading/reports/mail.h"
-#include "grading/reports/platforms.h"
+#include "grading/reports/exports/feedback.h"
+#include "grading/reports/exports/mail.h"
+#include "grading/reports/exports/platforms.h"
+#include "grading/reports/html/html_reports.h"
 
 namespace grading {
 

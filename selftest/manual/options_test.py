@@ -92,7 +92,7 @@ class OptionsTest(unittest.TestCase):
                     self.assertIn(" ".join([launcher, command.name, *words.split(), effect]), text)
 
     def test_replay_passes_on_only_options_that_the_test_programs_read(self) -> None:
-        sources = [ROOT / "tools/runner/commands/subcommands.cc", ROOT / "grading/course_option.h",
+        sources = [ROOT / "tools/runner/commands/subcommands.cc", ROOT / "grading/commands/course_option.h",
                    *ROOT.glob("tests/harness/*.cc")]
         text = "".join(path.read_text() for path in sources)
         self.assertEqual([name for name in declared_by(COMMANDS["replay"]) if f'"{name}"' not in text], [])

@@ -175,7 +175,7 @@ class ChoiceTest(unittest.TestCase):
         self.checks = [replace(check, about=()) for check in self.checks]
         self.expect("tools/publish/templates/course.toml.in", ["course_published"], ["serve"])
         self.expect("tools/publish/new_course.py", ["course_published"], ["serve"])
-        self.expect("grading/gradebook/store.cc", ["attacks", "stored_grades"], ["serve"])
+        self.expect("grading/gradebook/store/store.cc", ["attacks", "stored_grades"], ["serve"])
         self.expect("grading/known_bugs/kill_matrix.css", ["reports_test"], ["labgob_test"])
 
     def test_a_declaration_hides_no_file_from_other_checks(self):

@@ -114,7 +114,7 @@ class LayersTest(unittest.TestCase):
                 ("labrpc/network.cc", '#include "../raft/messages.h"', ":1: paths begin at the project's root"),
                 ("extras/new.h", "int x;", " is in no folder"),
                 ("sim/fiber.h", "#include <boost/fiber/fiber.hpp>", ":1: only sim/*.cc may"),
-                ("grading/main.cc", "#include <ranges>", ":1: clang 14 cannot"),
+                ("grading/commands/main.cc", "#include <ranges>", ":1: clang 14 cannot"),
                 ("raft/raft.cc", "\nint r = std::rand();", ":2: use sim::Random in place of rand("),
                 ("labrpc/labrpc.cc", "std::mutex mu;", ":1: use sim::Mutex in place of std::mutex"),
                 ("handout/release.py", "from tools.practice.pages import pages_of", ":1: handout/ may not use tools/practice/"),

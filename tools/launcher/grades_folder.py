@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""All that the tools in Python know about the layout of a folder of grades. grading/gradebook/store.h explains it."""
+"""All that the tools in Python know about the layout of a folder of grades. grading/gradebook/store/store.h explains it."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import json
 from pathlib import Path
 from typing import Any
 
-# The formats of grades.json which list the students as today. The last is today's (grading/reports/grade_json.cc).
+# The formats of grades.json which list the students as today. The last is today's (grading/reports/exports/grade_json.cc).
 CLASS_SCHEMAS = [f"raftlab-class-{number}" for number in range(4, 13)]
 # From this format on, each result is in received/SUBMISSION/STAGE-DIGEST.
 _SCHEMAS_WITH_RECEIVED = CLASS_SCHEMAS[CLASS_SCHEMAS.index("raftlab-class-7"):]

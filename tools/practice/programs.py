@@ -92,7 +92,7 @@ class Programs:
 
     @contextmanager
     def submission(self, folder: Path, stage: str, *words: str) -> Iterator[Tester]:
-        """Its code is built and run only in the sandbox (grading/lend_command.h). Raises NoBuild."""
+        """Its code is built and run only in the sandbox (grading/commands/lend_command.h). Raises NoBuild."""
         with tempfile.TemporaryFile() as said, subprocess.Popen(
                 [self._staff, "lend-judge", folder.absolute(), stage, *words], env=self._environment,
                 stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=said) as lender:
