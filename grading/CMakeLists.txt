@@ -28,7 +28,7 @@ if(EXISTS ${RAFTLAB_PRISM}/components/prism-cpp.min.js)
     string(APPEND prism "${text}\n")
   endforeach()
 endif()
-file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/embedded/grading/reports/prism.js.h @ONLY CONTENT
+file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/embedded/grading/reports/html/prism.js.h @ONLY CONTENT
      "#pragma once\nnamespace embedded {\ninline constexpr char prism_js[] = R\"embedded(@prism@)embedded\";\n}\n")
 
 file(GLOB sources CONFIGURE_DEPENDS submissions/*.cc submissions/compile/*.cc submissions/entries/*.cc)

@@ -27,7 +27,7 @@ if(TARGET raftlab_student_package)  # only that build has the archives
 endif()
 if(LAB_SOLUTION)
   raftlab_check(course_handouts ABOUT handout/course handout/pages tools/publish COMMAND ${python} ${here}/handouts_test.py)
-  raftlab_check(course_grades ABOUT handout/course grading/gradebook grading/reports/gradebook* grading/reports/assignments_*
+  raftlab_check(course_grades ABOUT handout/course grading/gradebook grading/reports
                 COMMAND ${python} ${here}/grades_test.py)
   raftlab_check(course_limits ABOUT handout/course tests/*/rules.h sim/world/adjustable* tools/runner/course*
                       grading/course_site* grading/judge_version*

@@ -11,7 +11,7 @@ set(python ${CMAKE_COMMAND} -E env RAFTLAB_ROOT=${PROJECT_SOURCE_DIR} RAFTLAB_BU
     CXX=${CMAKE_CXX_COMPILER} PYTHONPATH=${PROJECT_SOURCE_DIR} python3 -B)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 set(needs python3 xz)
-set(of_grades grading/gradebook grading/migrations grading/reports/grade_json.* grading/skeletons.*
+set(of_grades grading/gradebook grading/migrations grading/reports/exports/grade_json.* grading/skeletons.*
     handout/course/link.py)
 set(of_courses handout/course)
 set(of_free_days grading/gradebook handout/course/schedule.py handout/course/model.py)

@@ -12,8 +12,8 @@
 #include "absl/strings/str_join.h"
 #include "grading/reports/html/html_page.h"
 #include "grading/reports/html/markdown.h"
+#include "grading/reports/html/prism.js.h"
 #include "grading/reports/html/source.js.h"
-#include "grading/reports/prism.js.h"
 #include "runner/documents/documents.h"
 #include "runner/system/plain_text.h"
 
