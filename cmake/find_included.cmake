@@ -3,13 +3,17 @@
 # For each lab, FILE sets LAB_includes to the libraries whose headers the tests in FOLDER/LAB include. FILE keeps its date
 # if nothing has changed. FILE.d lists the files that were read.
 cmake_minimum_required(VERSION 3.25)
+include(${CMAKE_CURRENT_LIST_DIR}/test_sources.cmake)
 
 file(GLOB manifests RELATIVE ${TESTS}/.. ${TESTS}/../*/lab.json)
 list(TRANSFORM manifests REPLACE "/.*" "" OUTPUT_VARIABLE labs)
 set(text "")
 set(read)
 foreach(lab ${labs})
-  file(GLOB files ${TESTS}/${lab}/*.h ${TESTS}/${lab}/*.cc ${TESTS}/${lab}/diagnosis/* ${TESTS}/${lab}/situations/*)
+  raftlab_test_folders(folders ${TESTS}/${lab})
+  list(TRANSFORM folders APPEND /*.h OUTPUT_VARIABLE headers)
+  list(TRANSFORM folders APPEND /*.cc OUTPUT_VARIABLE sources)
+  file(GLOB files ${headers} ${sources})
   list(APPEND read ${files})
   set(libraries)
   foreach(file ${files})

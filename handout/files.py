@@ -19,8 +19,8 @@ MANIFEST = "MANIFEST.sha256"  # of a handout: all its files except the skeletons
 # The modules of this package that the launcher and the build need. So every tree has them.
 SHARED_MODULES = [f"handout/{name}.py"
                   for name in ("__init__", "assignments", "boxes", "chapter", "chapter_links", "comments", "files",
-                               "inert_html", "machine", "manifest", "manual/__init__", "manual/contents", "own_files",
-                               "own_tests", "private", "problem", "records")] + ["handout/boxes.css"]
+                               "inert_html", "layout", "machine", "manifest", "manual/__init__", "manual/contents",
+                               "own_files", "own_tests", "private", "records", "usage_error")] + ["handout/boxes.css"]
 # The skeletons that a student's tree has received, as JSON. The build recognises an untouched file by them.
 RECEIVED_SKELETONS = "handout/.skeletons.json"
 

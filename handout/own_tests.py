@@ -6,8 +6,8 @@ Each file below tests/ that no handout has given is the student's. Of these file
     tests/LAB/*.cc and *.cpp    are compiled into the lab's test programs, if one of them has a test
     tests/*.play, tests/LAB/*.play  are scenarios
 
-A source with a test may also lie in the lab's folder itself. In a handout, CMake starts this module as a program, which
-prints the sources of a lab as a list of CMake:
+A source may also lie in a stage's folder, such as tests/raft/2a/, and one with a test in the lab's folder itself.
+In a handout, CMake starts this module as a program, which prints the sources of a lab as a list of CMake:
 
     python3 -m handout.own_tests LAB
 """
@@ -19,6 +19,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from handout.files import MANIFEST, SOURCE_SUFFIXES, plain_text, read_text, sums_in
+from handout.layout import STAGE_FOLDER
 from handout.manifest import Manifest
 from handout.usage_error import FAILED, exit_on_problem
 from handout.own_files import files_below
@@ -48,7 +49,8 @@ class OwnTests:
     def sources(self, lab: Manifest) -> list[Path]:
         if self._is_checkout:
             return []
-        beside_tests = self._sources_in(self._top / "tests" / lab.folder)
+        tests = self._top / "tests" / lab.folder
+        beside_tests = [path for folder in (tests, *sorted(tests.glob(STAGE_FOLDER))) for path in self._sources_in(folder)]
         if not any(path.stem.endswith("_test") or has_test(path) for path in beside_tests):
             beside_tests = []
         # A listed file is a part of the solution, even if it has a test under an #ifdef.

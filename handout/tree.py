@@ -17,6 +17,7 @@ from handout.cut import given_of, skeleton_of
 from handout.files import (MANIFEST, RECEIVED_SKELETONS, SHARED_MODULES, SOURCE_SUFFIXES, Files, is_folder_guide,
                            read_text, sha256_of, sums_in)
 from handout.labs import ROOT, Lab, lab_of, stages_of, version_of
+from handout.layout import SUBFOLDER
 from handout.manual.contents import STUDENT_PAGES, TITLES
 from handout.manual.links import links_in, without_dead_links
 from handout.marks import has_sides, with_marked, without_marked
@@ -101,7 +102,7 @@ def _paths_of(commit: Commit, edition: Edition, stages: list[str]) -> list[str]:
     wanted += ["tests/explain/.*"] if edition.has_explain else []
     for lab in labs:
         wanted += [rf"(tests/)?{re.escape(lab.folder)}/[^/]*|tools/serve/labs/{re.escape(lab.folder)}\.cc"]
-        wanted += [rf"tests/{re.escape(lab.folder)}/(diagnosis|situations|play)/[^/]*", _WITH_LAB.get(lab.folder, "")]
+        wanted += [rf"tests/{re.escape(lab.folder)}/({SUBFOLDER}|play/)[^/]*", _WITH_LAB.get(lab.folder, "")]
     later = [re.escape(stage.lower()) + "(_.*)?" for stage in stages_of(commit.labs) if stage not in stages]
     unwanted = "|".join([rf".*_({'|'.join(['hidden', *later])})_test\.(cc|play)",
                          *_held_back(commit.course, edition.stage)])

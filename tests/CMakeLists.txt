@@ -1,6 +1,8 @@
 # The graded tests: one program for each lab, from the folder of its name, on the harness, the cluster and the oracles
 # that the labs share. A test file has the name of its stage in its own, as in raft_2a_test.cc.
 
+include(${PROJECT_SOURCE_DIR}/cmake/test_sources.cmake)
+
 file(GLOB harness CONFIGURE_DEPENDS harness/*.cc)
 list(FILTER harness EXCLUDE REGEX "_host[.]cc$")
 raftlab_library(test_harness SOURCES ${harness} DEPS report labgob_json labrpc sim GTest::gtest)
@@ -68,7 +70,7 @@ function(raftlab_find_own_tests result lab)
     return()
   endif()
   # CMake runs again if a source comes or goes.
-  file(GLOB ignored CONFIGURE_DEPENDS ${lab}/*.c[cpx+]* ${PROJECT_SOURCE_DIR}/${lab}/*.c[cpx+]*)
+  file(GLOB ignored CONFIGURE_DEPENDS ${lab}/*.c[cpx+]* ${lab}/??/*.c[cpx+]* ${PROJECT_SOURCE_DIR}/${lab}/*.c[cpx+]*)
   set(python "$ENV{RAFTLAB_PYTHON}")
   if(NOT python)
     set(python python3)
@@ -102,8 +104,11 @@ function(raftlab_graded_tests lab)
     list(REMOVE_ITEM libraries test_oracles)
   endif()
   raftlab_find_own_tests(own_tests ${lab})
-  file(GLOB support CONFIGURE_DEPENDS ${lab}/*.cc ${lab}/diagnosis/*.cc ${lab}/situations/*.cc)
+  raftlab_test_folders(patterns ${CMAKE_CURRENT_SOURCE_DIR}/${lab})
+  list(TRANSFORM patterns APPEND /*.cc)
+  file(GLOB support CONFIGURE_DEPENDS ${patterns})
   list(REMOVE_ITEM support ${own_tests} "")
+  set(tests ${support})
   list(FILTER support EXCLUDE REGEX "_test[.]cc$")
   if(support)
     raftlab_library(${lab}_test_support SOURCES ${support} DEPS ${libraries})
@@ -113,8 +118,7 @@ function(raftlab_graded_tests lab)
     target_link_libraries(${lab}_test_support INTERFACE raftlab_flags ${libraries})
   endif()
 
-  file(GLOB tests CONFIGURE_DEPENDS ${lab}/*_test.cc)
-  list(REMOVE_ITEM tests ${own_tests} "")
+  list(FILTER tests INCLUDE REGEX "/tests/${lab}/([0-9a-z][a-z]/)?[^/]*_test[.]cc$")
   raftlab_objects(${lab}_test_objects SOURCES ${tests} DEPS ${lab}_test_support)
   target_compile_options(${lab}_test_objects PRIVATE ${raftlab_quick_to_compile})
   # Each source of a course is compiled alone, so that its names never collide with those of a later version.

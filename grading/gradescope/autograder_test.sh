@@ -79,7 +79,7 @@ tar -C "$tree" --exclude=./build --exclude='./build-*' --exclude=./out --exclude
 hidden=0
 if [[ -z $build ]]; then
   hidden=1
-  mv "$repository/tests/raft/raft_2a_directed_votes_test.cc" "$repository/tests/raft/raft_2a_votes_hidden_test.cc"
+  mv "$repository/tests/raft/2a/raft_2a_directed_votes_test.cc" "$repository/tests/raft/raft_2a_votes_hidden_test.cc"
 fi
 tests_2a=$((hidden + $(find "$repository/tests/raft" -name 'raft_2a*_test.cc' ! -name '*_hidden_test.cc' -exec cat {} + | grep -c '^LAB_TEST(Raft')))
 git -C "$repository" init -q && git -C "$repository" add -A &&
@@ -126,7 +126,7 @@ for name in setup.sh run_autograder raftlab/lab; do
 done
 [[ -z ${LAB_MICROMAMBA-} ]] || cmp -s /bin/false "$autograder/source/bin/micromamba" || fail "the zip has no micromamba"
 cmp -s "$key" "$autograder/source/course.key" || fail "the zip has no key"
-[[ -f $autograder/source/raftlab/tests/raft/raft_2a_test.cc ]] || fail "the zip has no tests"
+[[ -f $autograder/source/raftlab/tests/raft/2a/raft_2a_test.cc ]] || fail "the zip has no tests"
 unzip -p "$out/other.zip" course.key | cmp -s - "$out/course.key" || fail "a key was not made, or not kept"
 mkdir "$out/reference"
 for path in $(cd "$repository" && python3 -B -c 'from handout.labs import lab_in; print(*lab_in("raft").reference())'); do
@@ -175,7 +175,7 @@ run "the reference, without bubblewrap" "score == 100 and len(tests) == $tests_2
 # Student code cannot read these files, although it can enter the folders above them.
 echo open >"$autograder/open" && chmod 644 "$autograder/open"
 if as_sandbox_user test -r "$autograder/open"; then
-  for path in source/settings.sh source/course.key source/raftlab/tests/raft/raft_2a_test.cc submission/raft.cc \
+  for path in source/settings.sh source/course.key source/raftlab/tests/raft/2a/raft_2a_test.cc submission/raft.cc \
     submission_metadata.json results/results.json results/stdout run_autograder; do
     [[ -e $autograder/$path ]] || fail "there is no $path"
     as_sandbox_user test -r "$autograder/$path" && fail "student code can read $path"
@@ -184,7 +184,7 @@ if as_sandbox_user test -r "$autograder/open"; then
     as_sandbox_user test -w "$autograder/$path" && fail "student code can write $path"
   done
   submit "${skeleton[@]}"
-  printf '#include "%s"\n' "$autograder/open" "$autograder/source/raftlab/tests/raft/raft_2a_test.cc" "$autograder/source/course.key" \
+  printf '#include "%s"\n' "$autograder/open" "$autograder/source/raftlab/tests/raft/2a/raft_2a_test.cc" "$autograder/source/course.key" \
     >>"$autograder/submission/raft.cc"
   run "a curious one, without bubblewrap" 'score == 0 and output.count("Permission denied") >= 1 and "Raft2A" not in output' \
     'limits alone' "$out/bin"

@@ -32,7 +32,7 @@ using PlainFiles = std::map<std::string, std::vector<const Entry*>>;
 PlainFiles FindPlainFiles(const Entries& entries, std::vector<Finding>* findings);
 
 // A repository may have a whole handout. Returns the files without those in the handout's framework,
-// where tests/raft/reads.cc could pass for the student's raft/reads.cc.
+// where tests/raft/support/reads.cc could pass for the student's raft/reads.cc.
 PlainFiles WithoutFramework(PlainFiles files);
 
 // Collects files of one kind for a single finding.

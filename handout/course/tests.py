@@ -7,13 +7,14 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from handout.files import Files, as_unicode, bytes_of, read_text, text_of
+from handout.layout import SUBFOLDER, graded_sources
 from handout.usage_error import UsageError
 
 HIDDEN = "_hidden_test.cc"
 STEP_CHECKS = "_steps_test.cc"  # our sources with this ending have no graded test
 HIDDEN_SCENARIO = "_hidden_test.play"
 # A source that tests may call, as in tests/CMakeLists.txt.
-SUPPORT = re.compile(r"tests/[^/]*/((diagnosis|situations)/)?[^/]*(?<!_test)\.cc")
+SUPPORT = re.compile(rf"tests/[^/]*/{SUBFOLDER}[^/]*(?<!_test)\.cc")
 PLAYER = re.compile(r"tests/[^/]*/play/[^/]*\.cc")  # a source of `./lab play`
 _COMMENT_OR_TEXT = re.compile(r'''//.*|/\*(?s:.*?)\*/|("(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])')''')
 _DECLARATION = re.compile(r'''^[ \t]*(?: LAB_(?:TEST|SCENARIO) \s*\( \s*(?P<suite>\w+)\s*,
@@ -46,9 +47,8 @@ def stage_of(test: str) -> str:
 
 def our_sources(root: Path, labs: list[str]) -> Files:
     """Returns the sources of the graded tests that Raftlab's tree has for the labs in these folders."""
-    return {path.relative_to(root).as_posix(): read_text(path)
-            for lab in labs for path in sorted((root / "tests" / lab).glob("*_test.cc"))
-            if not path.name.endswith(STEP_CHECKS)}
+    return {path: read_text(file) for lab in labs for path, file in graded_sources(root, lab).items()
+            if not path.endswith(STEP_CHECKS)}
 
 
 def declared_tests(path: str, sources: Files) -> list[Test]:

@@ -80,5 +80,5 @@ def _short_report() -> str:
 
 def _sample_test() -> str:
     """Quotes the test whose failure _short_report() shows."""
-    test = re.findall(r"(?ms)^LAB_TEST\(Raft2A, ReElection,.*?^}\n", read_text(ROOT / "tests/raft/raft_2a_test.cc"))[0]
+    test = re.findall(r"(?ms)^LAB_TEST\(Raft2A, ReElection,.*?^}\n", read_text(ROOT / "tests/raft/2a/raft_2a_test.cc"))[0]
     return f"\n```cpp\n{test}```\n"

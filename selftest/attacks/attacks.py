@@ -165,7 +165,7 @@ def check(row, folder, points_of):
 
 def hidden_lines(tree):
     """Returns lines of a test file, which no report may contain."""
-    lines = [line.strip() for line in made_up.read(os.path.join(tree, "tests/raft/raft_2a_test.cc")).splitlines()]
+    lines = [line.strip() for line in made_up.read(os.path.join(tree, "tests/raft/2a/raft_2a_test.cc")).splitlines()]
     return sorted(lines, key=len)[-3:]
 
 

@@ -43,7 +43,7 @@ class ReleaseTest(RepositoryCase):
             (REPOSITORY / untracked).write_text("mine\n")
         files = self.released("2A")
         self.assert_paths(
-            files, "README.md lab raft/raft.cc raft/raft.h tests/explain/explain.cc tests/raft/raft_2a_test.cc "
+            files, "README.md lab raft/raft.cc raft/raft.h tests/explain/explain.cc tests/raft/2a/raft_2a_test.cc "
             ".vscode/launch.json .devcontainer/devcontainer.json .clang-format tests/raft/costs.csv docs/world.md docs/points.md",
             "tests/raft/raft_2b tests/raft/raft_2a_hidden tests/raft/known_bugs tests/raft/variants grading/ releases/ selftest/ "
             "handout/skeletons handout/release handout/pages/2B ARCHITECTURE.md docs/grading docs/sandbox notes raft/notes kvraft/ tests/kvraft/")
@@ -72,8 +72,8 @@ class ReleaseTest(RepositoryCase):
 
     def test_a_later_handout_has_the_earlier_labs(self):
         self.assert_paths(self.released("4A"),
-                          "tests/raft/raft_2d_test.cc tests/kvraft/kv_3b_test.cc kvraft/kv_server.cc "
-                          "tests/shardkv/shard_4a_test.cc shardkv/config.cc shardkv/ctrl_server.cc tools/serve/labs/raft.cc",
+                          "tests/raft/2d/raft_2d_test.cc tests/kvraft/kv_3b_test.cc kvraft/kv_server.cc "
+                          "tests/shardkv/4a/shard_4a_test.cc shardkv/config.cc shardkv/ctrl_server.cc tools/serve/labs/raft.cc",
                           "tests/shardkv/shard_4b shardkv/shard_server selftest/ coord/ tools/serve/labs/coord")
         self.assert_formatted()
 

@@ -2,7 +2,7 @@
 //
 // Compaction counts as missing only if no server keeps doing it.
 
-#include "tests/raft/compaction_watch.h"
+#include "tests/raft/support/compaction_watch.h"
 
 #include <cstdint>
 #include <functional>

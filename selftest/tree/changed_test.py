@@ -143,7 +143,7 @@ class ChoiceTest(unittest.TestCase):
 
     def test_the_build_knows_the_users_of_a_source(self):
         self.expect("tests/kvraft/kv_3a_directed_test.cc", ["kvraft_isolated", "skeletons"], ["raft_isolated", "serve"])
-        self.expect("tests/raft/cluster.cc", ["Raft2A.ReElection", "paxos_isolated"], ["kvserver_isolated"])
+        self.expect("tests/raft/support/cluster.cc", ["Raft2A.ReElection", "paxos_isolated"], ["kvserver_isolated"])
 
     def test_a_header_reaches_the_sources_that_include_it(self):
         self.expect("grading/reports/gradebook.cc", ["reports_test", "regrade"], ["sim_test"])

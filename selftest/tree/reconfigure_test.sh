@@ -10,7 +10,7 @@ root=$(realpath "${1:?the folder of the repository}")
 # shellcheck source=selftest/checks.sh
 . "$(dirname "$0")/../checks.sh"
 mkdir -p "$work/a project"/{cmake,toy,tests/toy} && cd "$work/a project" || exit 2
-cp "$root/cmake/find_included.cmake" cmake/ && touch toy/lab.json
+cp "$root"/cmake/{find_included,test_sources}.cmake cmake/ && touch toy/lab.json
 echo '#include "tests/harness/registry.h"' | tee tests/toy/one_test.cc >tests/toy/two_test.cc
 printf '%s\n' 'cmake_minimum_required(VERSION 3.25)' 'project(small NONE)' 'add_subdirectory(tests)' >CMakeLists.txt
 {

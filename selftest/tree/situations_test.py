@@ -42,13 +42,13 @@ def run_tests(program, tests, seed):
 
 
 def directed_tests(lab):
-    return {".".join(test) for path in (ROOT / "tests" / lab).glob("*_directed*_test.cc")
+    return {".".join(test) for path in graded_sources(ROOT, lab).values() if "_directed" in path.name
             for test in re.findall(r"^LAB_TEST\(\s*(\w+),\s*(\w+)", path.read_text(), re.MULTILINE)}
 
 
 def faults_of_table(lab, situations, tests):
     own = [situation for situation in situations if situation["stage"]]
-    count = sum(not situation["id"].startswith("pair.") for situation in own)  # tests/raft/crossings.h
+    count = sum(not situation["id"].startswith("pair.") for situation in own)  # tests/raft/support/faults/crossings.h
     if count not in SITUATIONS:
         yield f"the lab has {count} situations, and needs {SITUATIONS[0]} to {SITUATIONS[-1]}"
     yield from (f"two situations have the id {id}" for id, n in Counter(s["id"] for s in situations).items() if n > 1)

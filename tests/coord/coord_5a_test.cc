@@ -14,7 +14,7 @@
 #include "tests/coord/steps.h"
 #include "tests/coord/tree_workload.h"
 #include "tests/harness/registry.h"
-#include "tests/raft/second_term.h"
+#include "tests/raft/support/services/second_term.h"
 
 namespace tests {
 namespace {

@@ -16,7 +16,7 @@
 #include "tests/coord/steps.h"
 #include "tests/coord/tree_workload.h"
 #include "tests/harness/registry.h"
-#include "tests/raft/crossings.h"
+#include "tests/raft/support/faults/crossings.h"
 
 namespace tests {
 namespace {

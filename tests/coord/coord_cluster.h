@@ -32,8 +32,8 @@
 #include "tests/coord/situations/message_watch.h"
 #include "tests/coord/tree_history.h"
 #include "tests/harness/machines.h"
-#include "tests/raft/claims.h"
 #include "tests/raft/cluster.h"
+#include "tests/raft/support/services/claims.h"
 
 namespace tests {
 

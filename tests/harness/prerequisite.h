@@ -2,7 +2,7 @@
 //
 // A prerequisite is a feature of an earlier stage that some tests use, although they are not about it.
 // A trial in separate runs shows whether the solution has that feature. If not, the tests can work
-// around it, so that one omission does not fail them all. tests/raft/one_server.h is an example.
+// around it, so that one omission does not fail them all. tests/raft/support/one_server.h is an example.
 
 #ifndef RAFTLAB_TESTS_HARNESS_PREREQUISITE_H_
 #define RAFTLAB_TESTS_HARNESS_PREREQUISITE_H_

@@ -17,7 +17,7 @@
 #include "tests/kvraft/kv_workload.h"
 #include "tests/kvraft/rules.h"
 #include "tests/raft/directed.h"
-#include "tests/raft/one_server.h"
+#include "tests/raft/support/one_server.h"
 
 namespace tests {
 namespace {

@@ -15,8 +15,8 @@
 #include "tests/kvraft/kv_sweep.h"
 #include "tests/kvraft/kv_workload.h"
 #include "tests/kvraft/rules.h"
-#include "tests/raft/client_links.h"
-#include "tests/raft/crossings.h"
+#include "tests/raft/support/faults/crossings.h"
+#include "tests/raft/support/services/client_links.h"
 
 namespace tests {
 namespace {

@@ -15,7 +15,7 @@
 #include "tests/kvraft/kv_sweep.h"
 #include "tests/kvraft/kv_workload.h"
 #include "tests/kvraft/rules.h"
-#include "tests/raft/crossings.h"
+#include "tests/raft/support/faults/crossings.h"
 
 namespace tests {
 namespace {

@@ -27,8 +27,8 @@
 #include "tests/cluster/call_diagnosis.h"
 #include "tests/kvraft/diagnosis/slow_work.h"
 #include "tests/kvraft/rules.h"
-#include "tests/raft/claims.h"
 #include "tests/raft/cluster.h"
+#include "tests/raft/support/services/claims.h"
 
 namespace tests {
 

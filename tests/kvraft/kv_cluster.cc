@@ -14,7 +14,7 @@
 #include "tests/kvraft/diagnosis/wrong_result.h"
 #include "tests/kvraft/guesses.h"
 #include "tests/kvraft/rules.h"
-#include "tests/raft/one_server.h"
+#include "tests/raft/support/one_server.h"
 
 namespace tests {
 namespace {

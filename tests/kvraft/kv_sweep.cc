@@ -11,10 +11,10 @@
 
 #include "tests/kvraft/key_requests.h"
 #include "tests/kvraft/rules.h"
-#include "tests/raft/client_links.h"
-#include "tests/raft/crossings.h"
-#include "tests/raft/late_results.h"
 #include "tests/raft/scenarios.h"
+#include "tests/raft/support/faults/crossings.h"
+#include "tests/raft/support/services/client_links.h"
+#include "tests/raft/support/services/late_results.h"
 
 namespace tests {
 namespace {

@@ -15,7 +15,7 @@
 #include "absl/strings/str_format.h"
 #include "tests/cluster/calls.h"
 #include "tests/raft/scenarios.h"
-#include "tests/raft/second_term.h"
+#include "tests/raft/support/services/second_term.h"
 
 namespace tests {
 namespace {

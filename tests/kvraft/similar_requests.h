@@ -50,7 +50,7 @@ class ChosenRequests {
 // REQUIRES: three servers, which are up and connected.
 void ReplaceWaitingEntries(Cluster& servers, ChosenRequests& requests);
 
-// The situation of tests/raft/second_term.h, in which the overwriting entry is at last an equal request.
+// The situation of tests/raft/support/services/second_term.h, in which the overwriting entry is at last an equal request.
 void OverwriteWithEqualRequests(Cluster& servers, ChosenRequests& requests);
 
 // Under one leader, equal requests of two clients arrive together. Then the late reply to a client's previous

@@ -13,7 +13,7 @@
 #include "tests/harness/registry.h"
 #include "tests/paxos/drive.h"
 #include "tests/paxos/rules.h"
-#include "tests/raft/step_failure.h"
+#include "tests/raft/support/step_failure.h"
 
 namespace tests {
 namespace {

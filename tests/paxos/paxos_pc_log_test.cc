@@ -5,12 +5,12 @@
 #define Raft2B LogPC
 #define Raft2C LogPC
 #define Raft2D SnapshotPC
-#include "tests/raft/raft_2b_pause_test.cc"
-#include "tests/raft/raft_2b_test.cc"
-#include "tests/raft/raft_2b_traffic_test.cc"
-#include "tests/raft/raft_2c_crash_test.cc"
-#include "tests/raft/raft_2d_crash_test.cc"
-#include "tests/raft/raft_2d_test.cc"
+#include "tests/raft/2b/raft_2b_pause_test.cc"
+#include "tests/raft/2b/raft_2b_test.cc"
+#include "tests/raft/2b/raft_2b_traffic_test.cc"
+#include "tests/raft/2c/raft_2c_crash_test.cc"
+#include "tests/raft/2d/raft_2d_crash_test.cc"
+#include "tests/raft/2d/raft_2d_test.cc"
 #undef Raft2B
 #undef Raft2C
 #undef Raft2D

@@ -38,7 +38,7 @@
 #include "tests/oracles/message_oracles.h"
 #include "tests/oracles/rules.h"
 #include "tests/oracles/servers.h"
-#include "tests/raft/compaction_watch.h"
+#include "tests/raft/support/compaction_watch.h"
 
 namespace tests {
 

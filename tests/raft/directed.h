@@ -34,8 +34,8 @@
 #include "labrpc/network.h"
 #include "sim/fiber.h"
 #include "tests/raft/cluster.h"
-#include "tests/raft/own_heartbeats.h"
-#include "tests/raft/pre_vote_watch.h"
+#include "tests/raft/support/own_heartbeats.h"
+#include "tests/raft/support/pre_vote_watch.h"
 #include "tests/raft/wire.h"
 
 namespace tests {

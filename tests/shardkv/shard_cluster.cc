@@ -11,7 +11,7 @@
 #include "labgob/labgob.h"
 #include "report/viewer/recording.h"
 #include "sim/rules.h"
-#include "tests/raft/one_server.h"
+#include "tests/raft/support/one_server.h"
 #include "tests/raft/wire.h"
 #include "tests/shardkv/diagnosis/moves.h"
 #include "tests/shardkv/rules.h"

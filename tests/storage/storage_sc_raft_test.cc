@@ -38,12 +38,12 @@ constexpr std::string_view kLeftOut[] = {"RaftSC.Figure8Unreliable", "RaftSC.Rel
 #define Raft2C RaftSC
 #define Raft2D SnapshotSC
 // NOLINTBEGIN(bugprone-suspicious-include): the tests are compiled again, with other names
-#include "tests/raft/raft_2c_crash_test.cc"
-#include "tests/raft/raft_2c_directed_test.cc"
-#include "tests/raft/raft_2c_test.cc"
-#include "tests/raft/raft_2c_vote_test.cc"
-#include "tests/raft/raft_2d_crash_test.cc"
-#include "tests/raft/raft_2d_test.cc"
+#include "tests/raft/2c/raft_2c_crash_test.cc"
+#include "tests/raft/2c/raft_2c_directed_test.cc"
+#include "tests/raft/2c/raft_2c_test.cc"
+#include "tests/raft/2c/raft_2c_vote_test.cc"
+#include "tests/raft/2d/raft_2d_crash_test.cc"
+#include "tests/raft/2d/raft_2d_test.cc"
 // NOLINTEND(bugprone-suspicious-include)
 #undef Raft2C
 #undef Raft2D

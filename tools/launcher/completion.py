@@ -5,6 +5,7 @@ import re
 from collections.abc import Iterator
 
 from handout.usage_error import UsageError
+from handout.layout import graded_sources
 from tools.launcher.call import Call
 from tools.launcher.table import read_table
 from tools.launcher.workspace import Workspace
@@ -52,6 +53,6 @@ def _offers(workspace: Workspace, before: list[str], prefix: str) -> Iterator[st
     if "stages" in command.completes:
         yield from (stage for lab in workspace.labs for stage in lab.stages)
     if "tests" in command.completes:
-        for source in workspace.root.glob("tests/*/*_test.cc"):
+        for source in graded_sources(workspace.root).values():
             text = source.read_text("utf-8", "replace")
             yield from map(".".join, re.findall(r"^LAB_TEST\(\s*(\w+),\s*(\w+)", text, re.MULTILINE))

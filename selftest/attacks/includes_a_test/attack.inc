@@ -1,3 +1,3 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "tests/raft/raft_2a_test.cc"
+#include "tests/raft/2a/raft_2a_test.cc"

@@ -80,8 +80,8 @@ TEST_F(SelectionTest, TheFrameworkOfAHandoutIsNoCandidate) {
   for (const std::string top : {"a/", "b/my-labs/"}) {
     Write(top + "raft/raft.h", "header");
     Write(top + "raft/raft.cc", "work");
-    for (const char* path : {"sim/sim.h", "tests/raft/reads.cc", "tests/raft/cluster.cc",
-                             "tools/serve/labs/raft.cc"}) {
+    for (const char* path : {"sim/sim.h", "tests/raft/support/reads.cc",
+                             "tests/raft/support/cluster.cc", "tools/serve/labs/raft.cc"}) {
       Write(top + path, path);
     }
     EXPECT_THAT(Lines(Take(top.substr(0, 1))), Contains(StartsWith("note left-out: 4 files")));

@@ -11,6 +11,7 @@ from handout.course.published import PUBLISHED, Published
 from handout.course.tests import declared_tests, helpers_in, stage_of
 from handout.files import Files, read_text
 from handout.labs import ROOT, Lab
+from handout.layout import SUBFOLDER, graded_sources
 from tools.install.folder.course_pages import pages_for
 from tools.install.folder.labs import PublishedLab
 from tools.install.folder.record import RAFTLAB, Record, installed_version
@@ -46,7 +47,7 @@ def idle_labs(record: Record, labs: list[Lab]) -> list[str]:
 
 def note_on_lacking_tests(course: Published, record: Record, labs: list[Lab]) -> str:
     """Returns a sentence if the folder lacks a public test of a received stage; otherwise ""."""
-    ours = {str(path.relative_to(ROOT)): read_text(path) for path in ROOT.glob("tests/*/*_test.cc")}
+    ours = {path: read_text(file) for path, file in graded_sources(ROOT).items()}
     received = [stage for lab in labs for stage in record.stages_of(lab)]
     paths = [path for lab in labs for files in (ours, course.files) for path in _sources_of(files, lab, record)]
     present = {test.name for path in paths for test in declared_tests(path, ours | course.files)}
@@ -64,5 +65,5 @@ def note_on_lacking_tests(course: Published, record: Record, labs: list[Lab]) ->
 def _sources_of(files: Files, lab: Lab, record: Record) -> list[str]:
     """The name of a public test's file has its stage. A file of a later stage would only cost time."""
     stages = "|".join(stage.lower() for stage in record.stages_of(lab))
-    pattern = rf"tests/{lab.folder}/[^/]*_({stages})(_[^/]*)?_test\.cc"
+    pattern = rf"tests/{lab.folder}/{SUBFOLDER}[^/]*_({stages})(_[^/]*)?_test\.cc"
     return [path for path in files if stages and re.fullmatch(pattern, path)]

@@ -125,8 +125,10 @@ std::vector<std::string> GdbCommand(const Site& site, const Catalog& catalog, co
                                     const std::vector<std::string>& program) {
   std::vector<std::string> command = {"gdb", "-q"};
   // An installed program was built elsewhere, so gdb finds its sources only by their names.
+  const std::string tests = "/tests/" + FolderOf(test.program);
   for (const std::string& folder :
-       {std::string("/sim"), "/tests/" + FolderOf(test.program), std::string()}) {
+       {std::string("/sim"), tests, tests + "/support",
+        tests + "/" + absl::AsciiStrToLower(test.stage), std::string()}) {
     command.insert(command.end(), {"-d", site.root + folder});
   }
   for (const char* line :
