@@ -32,8 +32,8 @@ from handout.records import RELATIVE_PATH, SKELETON_KIND, STAGE, TEXT, are_diges
 
 STAGING = ".update"
 RECEIPT = "handout/received.json"
-MODULES = ("__init__", "cxx", "editable", "files", "machine", "manifest", "merge", "own_files", "own_tests", "pieces",
-           "private", "problem", "records", "update")
+MODULES = ("__init__", "cxx", "editable", "files", "layout", "machine", "manifest", "merge", "own_files", "own_tests",
+           "pieces", "private", "records", "update", "usage_error")
 _SUMS = {RELATIVE_PATH: str}
 _RECEIPT_SHAPE = {"stage": STAGE, "kinds": {str: SKELETON_KIND}, "sums": _SUMS}
 _PLAN_SHAPE = {"stages": [STAGE], "kind": SKELETON_KIND, "given": {RELATIVE_PATH: [str]}, "edited": [str],

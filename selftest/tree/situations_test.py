@@ -17,6 +17,10 @@ from collections import Counter, namedtuple
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT))
+
+from handout.layout import graded_sources  # noqa: E402
+
 DEFAULT_SEEDS = range(1, 11)
 SITUATIONS = range(30, 61)  # in one lab
 MIXERS = 8
