@@ -78,7 +78,7 @@ def print_row(name: str, theirs: float, ours: float) -> None:
 
 
 def main() -> int:
-    passes = [*sorted(manifest.parent.name for manifest in ROOT.glob("*/lab.json")), ISOLATED]
+    passes = [*sorted(manifest.parent.name for top in ("", "electives/") for manifest in ROOT.glob(f"{top}*/lab.json")), ISOLATED]
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("other", type=pathlib.Path, metavar="OTHER", help="the root of the other checkout")
     parser.add_argument("passes", nargs="*", metavar="PASS", help=", ".join(passes))

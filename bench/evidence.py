@@ -21,6 +21,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from grading.known_bugs.solutions import solution_of  # noqa: E402
 from handout.cxx import declarations_of  # noqa: E402
 from handout.labs import ROOT, lab_in  # noqa: E402
+from handout.layout import matching  # noqa: E402
 from selftest.student_folder import CORE  # noqa: E402
 from suspects import is_suspected  # noqa: E402
 
@@ -66,7 +67,7 @@ class Outcome:
 
 def draw(word: str, counts: dict[bool, int], excluded: list[Bug]) -> list[Bug]:
     """`counts` has the number of bugs, by whether they belong to the core. A bug of a variant has other functions."""
-    bugs = [Bug(path) for path in sorted(ROOT.glob("tests/*/known_bugs/*.bug"))]
+    bugs = [Bug(path) for path in matching(ROOT, "tests/*/known_bugs/*.bug")]
     random.Random(word).shuffle(bugs)
     sample = []
     missing = dict(counts)

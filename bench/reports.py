@@ -34,13 +34,13 @@ def output_for(bug: Path, seeds: int) -> str | None:
     solution = solution_of(bug, lab, lab.reference())
     changed = {path: text for path, text in solution.files.items() if text != solution.base[path]}
     try:
-        write_files(changed, lab.root)
+        write_files(changed, lab.home)
         # The output quotes lines, and an odd layout would give the edit away.
-        subprocess.run(["clang-format", "-i", *changed], cwd=lab.root, check=True)
+        subprocess.run(["clang-format", "-i", *changed], cwd=lab.home, check=True)
         subprocess.run(["ninja", "-C", lab.root / "build/release", f"{lab.folder}_tests_covered"], check=True, capture_output=True)
         return first_failure(lab, re.findall(r"^Stage: (\w+)", bug.read_text(), re.MULTILINE)[0], seeds)
     finally:
-        write_files({path: solution.base[path] for path in changed}, lab.root)
+        write_files({path: solution.base[path] for path in changed}, lab.home)
 
 
 def main() -> None:

@@ -1,16 +1,17 @@
-# cmake -DTESTS=FOLDER -DRESULT=FILE -P find_included.cmake
+# cmake -DROOT=TREE -DRESULT=FILE -P find_included.cmake
 #
-# For each lab, FILE sets LAB_includes to the libraries whose headers the tests in FOLDER/LAB include. FILE keeps its date
+# For each lab, FILE sets LAB_includes to the libraries whose headers the tests in tests/LAB/ include. FILE keeps its date
 # if nothing has changed. FILE.d lists the files that were read.
 cmake_minimum_required(VERSION 3.25)
 include(${CMAKE_CURRENT_LIST_DIR}/test_sources.cmake)
 
-file(GLOB manifests RELATIVE ${TESTS}/.. ${TESTS}/../*/lab.json)
-list(TRANSFORM manifests REPLACE "/.*" "" OUTPUT_VARIABLE labs)
+file(GLOB manifests ${ROOT}/*/lab.json ${ROOT}/electives/*/lab.json)
 set(text "")
 set(read)
-foreach(lab ${labs})
-  raftlab_test_folders(folders ${TESTS}/${lab})
+foreach(manifest ${manifests})
+  string(REGEX MATCH "^(.*)/([^/]*)/lab.json$" ignored ${manifest})
+  set(lab ${CMAKE_MATCH_2})
+  raftlab_test_folders(folders ${CMAKE_MATCH_1}/tests/${lab})
   list(TRANSFORM folders APPEND /*.h OUTPUT_VARIABLE headers)
   list(TRANSFORM folders APPEND /*.cc OUTPUT_VARIABLE sources)
   file(GLOB files ${headers} ${sources})

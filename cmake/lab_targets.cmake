@@ -93,7 +93,7 @@ function(raftlab_add_test_programs lab)
   # ...and with each in a locked-down process, for grading: the judge has no line of a student's code.
   raftlab_lab_program(${lab}_judge ${lab} remote_host)
 
-  if(EXISTS ${PROJECT_SOURCE_DIR}/tests/${lab}/play/lab.cc)
+  if(EXISTS ${PROJECT_SOURCE_DIR}/tests/${lab}/play/lab.cc OR TARGET ${lab}_play)
     raftlab_add_twins(${lab})
   endif()
 endfunction()

@@ -28,6 +28,16 @@ target_compile_options(raftlab_flags INTERFACE -Wall -Wextra -Wno-missing-field-
 target_compile_definitions(raftlab_flags INTERFACE LAB_SOLUTION=$<BOOL:${LAB_SOLUTION}>)
 # LAB_STAFF end
 target_include_directories(raftlab_flags INTERFACE ${PROJECT_SOURCE_DIR})
+# LAB_STAFF begin
+# Includes and reports name the files of the electives as students have them (handout/layout.py).
+set(raftlab_electives ${PROJECT_SOURCE_DIR}/electives)
+if(PROJECT_IS_TOP_LEVEL AND EXISTS ${raftlab_electives})
+  target_include_directories(raftlab_flags INTERFACE ${raftlab_electives})
+  foreach(kind debug macro)
+    target_compile_options(raftlab_flags INTERFACE -f${kind}-prefix-map=${raftlab_electives}/=${PROJECT_SOURCE_DIR}/)
+  endforeach()
+endif()
+# LAB_STAFF end
 target_compile_definitions(raftlab_flags INTERFACE ${raftlab_code_definitions})
 if(CMAKE_CXX_COMPILER_ID MATCHES Clang AND PROJECT_IS_TOP_LEVEL)
   target_compile_options(raftlab_flags INTERFACE -Wthread-safety -Werror -Wno-error=unused-value)
@@ -189,13 +199,15 @@ function(raftlab_read_list result json)
 endfunction()
 
 # raftlab_find_labs(RESULT): the folders with a manifest, lab.json, by the lab's name. For each LAB, also sets
-# LAB_builds_on, LAB_stages, LAB_core and LAB_given.
+# LAB_root (the folder with LAB/ and tests/LAB/), LAB_builds_on, LAB_stages, LAB_core and LAB_given.
 function(raftlab_find_labs result)
-  file(GLOB manifests CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/*/lab.json)
+  file(GLOB manifests CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/*/lab.json ${PROJECT_SOURCE_DIR}/electives/*/lab.json)
   set(named)
   foreach(manifest ${manifests})
     cmake_path(GET manifest PARENT_PATH folder)
     cmake_path(GET folder FILENAME lab)
+    cmake_path(GET folder PARENT_PATH root)
+    set(${lab}_root ${root} PARENT_SCOPE)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${manifest})
     file(READ ${manifest} json)
     string(JSON name ERROR_VARIABLE wrong GET "${json}" lab)
@@ -239,8 +251,8 @@ function(raftlab_find_moved_labs result)
       set(folder ${${lab}_published}/${lab})
     endif()
     # LAB_STAFF begin
-    if(NOT LAB_SOLUTION AND EXISTS ${PROJECT_SOURCE_DIR}/handout/skeletons/${lab})
-      set(folder ${PROJECT_SOURCE_DIR}/handout/skeletons/${lab})
+    if(NOT LAB_SOLUTION AND EXISTS ${${lab}_root}/handout/skeletons/${lab})
+      set(folder ${${lab}_root}/handout/skeletons/${lab})
     endif()
     # LAB_STAFF end
     if(folder)
@@ -281,7 +293,7 @@ function(raftlab_lab lab)
   # LAB_STAFF begin
   set(rarely_edited RARELY_EDITED)
   if(NOT LAB_SOLUTION)
-    list(APPEND ${lab}_include_options "-iquote${PROJECT_SOURCE_DIR}/handout/skeletons")
+    list(APPEND ${lab}_include_options "-iquote${PROJECT_SOURCE_DIR}/handout/skeletons" "-iquote${raftlab_electives}/handout/skeletons")
   endif()
   # LAB_STAFF end
   raftlab_find_moved_labs(moved)
@@ -291,7 +303,7 @@ function(raftlab_lab lab)
   target_compile_options(${lab} INTERFACE ${raftlab_unfinished_flags})
 
   # No build needs this target. It puts the lab's sources into compile_commands.json, for editors and linters.
-  file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${lab}/*.cc ${PROJECT_SOURCE_DIR}/${lab}/*.cpp)
+  file(GLOB sources CONFIGURE_DEPENDS ${${lab}_root}/${lab}/*.cc ${${lab}_root}/${lab}/*.cpp)
   list(FILTER sources INCLUDE REGEX "/[A-Za-z0-9_.-]+$")
   add_library(${lab}_for_editors OBJECT EXCLUDE_FROM_ALL ${sources})
   target_link_libraries(${lab}_for_editors PRIVATE ${lab})

@@ -39,7 +39,11 @@ endfunction()
 function(raftlab_include_options result lab)
   set(options ${${lab}_include_options})
   foreach(each ${lab} ${${lab}_builds_on})  # for #include <log.h>
-    list(APPEND options "-idirafter${solution_work}/${each}")
+    set(top ${solution_work})
+    if(DEFINED raftlab_electives)  # Raftlab's own tree
+      set(top ${${each}_root})
+    endif()
+    list(APPEND options "-idirafter${top}/${each}")
   endforeach()
   if(LAB_ON_PAXOS AND "paxos" IN_LIST ${lab}_builds_on)  # another raft/raft.h comes first
     file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/on_paxos/raft/raft.h CONTENT

@@ -14,6 +14,7 @@
 #include "runner/system/files.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
+#include "runner/system/tree.h"
 
 namespace grading {
 namespace {
@@ -80,7 +81,7 @@ absl::StatusOr<std::string> JudgeVersion(const Site& site, const std::string& pr
     absl::StrAppend(&parts, path, " ", Sha256Hex(text), "\n");
   }
   for (const std::string& path : paths) {
-    ASSIGN_OR_RETURN(const auto text, ReadTextFile(absl::StrCat(site.root, "/", path)));
+    ASSIGN_OR_RETURN(const auto text, ReadTextFile(InTree(site.root, path)));
     absl::StrAppend(&parts, path, " ", Sha256Hex(text), "\n");
   }
   return Sha256Hex(parts).substr(0, 16);

@@ -23,6 +23,7 @@
 #include "runner/results/terminal.h"
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"
+#include "runner/system/tree.h"
 
 namespace grading {
 namespace {
@@ -33,7 +34,7 @@ using FilePaths = std::vector<std::string>;
 bool IsUsedByGivenFiles(const std::string& path, const SourceSet& source_set, const Site& site) {
   const std::string header = absl::StrCat("\"", path.substr(0, path.rfind('.')), ".h\"");
   return std::ranges::any_of(source_set.files, [&](const std::string& given) {
-    return absl::StrContains(ReadTextFile(site.root + "/" + given).value_or(""), header);
+    return absl::StrContains(ReadTextFile(InTree(site.root, given)).value_or(""), header);
   });
 }
 

@@ -1,7 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """The commit that is checked out. All archives are made from it, so the same commit gives the same bytes.
 
-A course adds its files as they are on the disk.
+It knows the files by their names (layout.py). A course adds its files as they are on the disk.
 """
 
 import gzip
@@ -14,8 +14,9 @@ from collections.abc import Collection
 from pathlib import Path
 
 from handout.course.model import Course
-from handout.files import Files, bytes_of, read_text, text_of
+from handout.files import Files, bytes_of, text_of
 from handout.labs import Lab, lab_of, labs_until, load_labs, stages_until
+from handout.layout import name_of, place_of, read_named
 from handout.usage_error import UsageError
 
 LONG_AGO = 946684800  # the year 2000
@@ -37,8 +38,8 @@ class Commit:
                           "commit them, or put them aside with git stash.")
         rows = [row.split("\t", 1) for row in self._git("ls-files", "--stage", "-z").split("\0")[:-1]]
         self.time = int(time)
-        self.paths = [path for _, path in rows]
-        self.programs = {path for about, path in rows if about.startswith("100755") or path == "lab"}
+        self.paths = sorted(name_of(path) for _, path in rows)
+        self.programs = {name_of(path) for about, path in rows if about.startswith("100755") or path == "lab"}
         self.labs = load_labs(root, set(self.paths))
         self.course = course
         self._own = course.files if course else {}
@@ -57,13 +58,13 @@ class Commit:
         return [(lab_of(last, self.labs), last) for _, last in self.course.labs_until(stage)]
 
     def is_plain(self, path: str) -> bool:
-        return path in self._own or ((self.root / path).is_file() and not (self.root / path).is_symlink())
+        return path in self._own or (place_of(self.root, path).is_file() and not place_of(self.root, path).is_symlink())
 
     def read(self, paths: Collection[str]) -> Files:
         for path in paths:
             if not self.is_plain(path):
                 raise UsageError(f"{path} is not a plain file; handouts can only contain plain files.")
-        return {path: self._own[path] if path in self._own else read_text(self.root / path) for path in paths}
+        return {path: self._own[path] if path in self._own else read_named(self.root, path) for path in paths}
 
     def write(self, folder: Path, files: Files) -> None:
         for path, text in files.items():

@@ -32,13 +32,13 @@ class Lab(Manifest):
             return next((name for name in self.stages if name in skeleton), "") not in later
 
         return {path: one_side(path, text, is_solved)
-                for path, text in self.solution_in(self.root / self.folder).items()}
+                for path, text in self.solution_in(self.home / self.folder).items()}
 
     def skeleton(self) -> Files:
         """Returns the guided skeleton of all stages, with its tags and marks."""
         if not self.is_one_source():
             return self.solution_in(self._skeleton_folder())
-        files = {path: text for path, text in self.solution_in(self.root / self.folder).items() if path in self.edited}
+        files = {path: text for path, text in self.solution_in(self.home / self.folder).items() if path in self.edited}
         if not any(map(has_sides, files.values())):
             raise UsageError(f"{self.folder}/ has no skeleton: write it into handout/skeletons/{self.folder}/.")
         return {path: one_side(path, text, lambda _: False) for path, text in files.items()}
@@ -49,7 +49,7 @@ class Lab(Manifest):
 
     def given_files(self) -> Files:
         return {f"{self.folder}/{path.name}": _read_source(path)
-                for path in self._files_in(self.root / self.folder) if path.name in self.given}
+                for path in self._files_in(self.home / self.folder) if path.name in self.given}
 
     def solution_in(self, folder: Path) -> Files:
         """Returns the files of one of the staff's solutions, which have no subfolders."""
@@ -61,11 +61,11 @@ class Lab(Manifest):
         return path in self.edited or (folder == self.folder and name.endswith(CXX_SUFFIXES) and name not in self.given)
 
     def _skeleton_folder(self) -> Path:
-        return self.root / "handout" / "skeletons" / self.folder
+        return self.home / "handout" / "skeletons" / self.folder
 
     def _files_in(self, folder: Path) -> list[Path]:
         return sorted(path for path in folder.glob("[!.]*")
-                      if self.tracked is None or str(path.relative_to(self.root)) in self.tracked)
+                      if self.tracked is None or str(path.relative_to(self.home)) in self.tracked)
 
 
 def version_of(root: Path) -> str:

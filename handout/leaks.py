@@ -13,6 +13,7 @@ from handout.course.model import Course
 from handout.course.top_files import top_files_in
 from handout.files import CXX_SUFFIXES, Files, read_text
 from handout.labs import ROOT, Lab
+from handout.layout import matching, name_of
 from handout.manual.links import DESTINATION
 from handout.tree import tests_in
 
@@ -74,7 +75,7 @@ def hidden_tests_of(commit: Commit) -> list[str]:
 
 
 def hidden_tests_in(root: Path) -> list[str]:
-    return [test for path in sorted(root.glob("tests/**/*_hidden_test.cc"))
+    return [test for path in matching(root, "tests/**/*_hidden_test.cc")
             for test in tests_in(path.read_text(encoding="utf-8", errors="replace"))]
 
 
@@ -88,8 +89,8 @@ def solution_lines(labs: list[Lab]) -> dict[str, str]:
 
 def secret_lines_of(labs: list[Lab]) -> set[str]:
     """Returns the lines of the solutions that no given code has, for is_copy_of_solution()."""
-    sources = (path for top in ROOT.iterdir() if (top / "CMakeLists.txt").exists() or (top / "lab.json").exists()
-               for path in top.rglob("*") if is_given_code(str(path.relative_to(ROOT)), labs))
+    sources = (path for top in matching(ROOT, "*") if top.name == "tests" or (top / "CMakeLists.txt").exists() or (top / "lab.json").exists()
+               for path in top.rglob("*") if is_given_code(name_of(path.relative_to(ROOT)), labs))
     given = [*sources, *ROOT.glob("tools/**/*.cc")]
     return solution_lines(labs).keys() - {line for path in given for line in _lines_of(read_text(path))}
 

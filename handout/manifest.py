@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
 from handout.files import CXX_SUFFIXES, plain_text
+from handout.layout import home_of, matching, place_of
 from handout.own_files import code_in, with_included
 from handout.usage_error import UsageError
 
@@ -33,7 +34,7 @@ class Manifest(NamedTuple):
 
     @classmethod
     def read(cls, folder: str, root: Path, tracked: Collection[str] | None = None) -> Self:
-        return cls.parse(plain_text((root / folder / "lab.json").read_bytes()), folder, root, tracked)
+        return cls.parse(plain_text(place_of(root, f"{folder}/lab.json").read_bytes()), folder, root, tracked)
 
     @classmethod
     def parse(cls, text: str, folder: str, root: Path, tracked: Collection[str] | None = None) -> Self:
@@ -56,9 +57,14 @@ class Manifest(NamedTuple):
     @classmethod
     def read_all(cls, root: Path, tracked: Collection[str] | None = None) -> list[Self]:
         """Returns the labs of a tree in their order."""
-        folders = [path.parent.name for path in root.glob("*/lab.json")]
+        folders = [path.parent.name for path in matching(root, "*/lab.json")]
         folders = [folder for folder in folders if tracked is None or f"{folder}/lab.json" in tracked]
         return sorted((cls.read(folder, root, tracked) for folder in folders), key=lambda lab: lab.name)
+
+    @property
+    def home(self) -> Path:
+        """The folder with LAB/, tests/LAB/ and the lab's part of handout/."""
+        return home_of(self.root, f"{self.folder}/lab.json")
 
     def title(self, stage: str = "") -> str:
         """Returns the title of the lab, or of one of its stages."""
@@ -79,7 +85,8 @@ class Manifest(NamedTuple):
         return "raft" in self.builds_on_in(stage) and "raft" not in self.given_only
 
     def own_files(self, top: Path) -> list[str]:
-        """Returns the paths of a student's code for this lab, in the tree at `top`."""
+        """Returns the names of a student's code for this lab, in the tree at `top`."""
+        top = home_of(top, f"{self.folder}/lab.json")
         code = [f"{self.folder}/{path}" for path in code_in(top / self.folder, self.given)]
         given = [f"{self.folder}/{name}" for name in self.given]
         return [path for path in with_included(top, code, [self.folder])
@@ -88,6 +95,6 @@ class Manifest(NamedTuple):
 
 def _unedited_files(root: Path, folder: str, edited: Collection[str], tracked: Collection[str] | None) -> list[str]:
     """A manifest without the list "given" gives each C++ file that no stage edits."""
-    paths = [f"{folder}/{path.name}" for path in sorted((root / folder).glob("[!.]*")) if path.suffix in CXX_SUFFIXES]
+    paths = [f"{folder}/{path.name}" for path in sorted(place_of(root, folder).glob("[!.]*")) if path.suffix in CXX_SUFFIXES]
     paths = [path for path in paths if path not in edited and (tracked is None or path in tracked)]
     return [path.removeprefix(f"{folder}/") for path in paths]

@@ -15,6 +15,7 @@ from pathlib import Path
 
 from handout.course.tests import string_of, without_comments
 from handout.labs import ROOT, Lab, load_labs
+from handout.layout import matching, name_of, place_of, read_named, text_in_place
 from handout.usage_error import UsageError
 from handout.quoted_limits import shown, with_limits
 
@@ -69,9 +70,9 @@ class Tables:
 
 def load_tables(root: Path = ROOT) -> Tables:
     tables = Tables({}, [])
-    for path in [root / "sim" / "rules.h", *sorted(root.glob("tests/*/rules.h"))]:
+    for path in [root / "sim" / "rules.h", *matching(root, "tests/*/rules.h")]:
         text = without_comments(path.read_text(encoding="utf-8", errors="replace"))
-        tables.rules.update((rule.name, rule) for rule in rules_in(text, str(path.relative_to(root)), _refuse))
+        tables.rules.update((rule.name, rule) for rule in rules_in(text, name_of(path.relative_to(root)), _refuse))
         tables.shared.extend(shared_in(text))
     ids = [rule.id for rule in tables.rules.values()]
     problems = [f"two rules have the id {id_}." for id_ in sorted(set(ids)) if ids.count(id_) > 1]
@@ -168,7 +169,7 @@ def with_section(page: str, new: str) -> str:
 
 
 def stale_pages(root: Path = ROOT) -> dict[Path, str]:
-    """Returns the right text of each page that differs from the tables. A lab without rules needs no section."""
+    """Returns the right text of each page that differs from the tables, as from read_named(). A lab without rules needs no section."""
     tables = load_tables(root)
     limits = {rule.id: rule.limits for rule in tables.rules.values()}
     stale = {}
@@ -176,10 +177,11 @@ def stale_pages(root: Path = ROOT) -> dict[Path, str]:
         if not any(tables.of_stage(stage) for stage in lab.stages):
             continue
         for stage in lab.stages:
-            path = root / "handout" / "pages" / f"{stage}.md"
+            name = f"handout/pages/{stage}.md"
+            path = place_of(root, name)
             if not path.exists():
                 raise UsageError(f"there is no handout/pages/{stage}.md for the rules of stage {stage}.")
-            page = path.read_text(encoding="utf-8", errors="surrogateescape")
+            page = read_named(root, name)
             if (right := with_section(with_limits(page, limits), section(tables, lab, stage))) != page:
                 stale[path] = right
     return stale
@@ -198,7 +200,7 @@ def main() -> int:
         if check:
             print(f"{path.relative_to(ROOT)} differs from the tables of rules; type python3 -m handout.rules")
         else:
-            path.write_text(text, encoding="utf-8", errors="surrogateescape")
+            path.write_text(text_in_place(ROOT, name_of(path.relative_to(ROOT)), text), encoding="utf-8", errors="surrogateescape")
             print(f"wrote {path.relative_to(ROOT)}")
     return 1 if check and stale else 0
 

@@ -50,7 +50,7 @@ class Edit:
 
 
 def steps_of(lab: Lab, stage: str) -> list[Step]:
-    table = lab.root / f"handout/pages/steps/{stage}.json"
+    table = lab.home / f"handout/pages/steps/{stage}.json"
     ours = json.loads(read_text(lab.root / OUR_NAMES)).get(stage, {})
     return [Step(row["title"], row.get("introduces", []) + row.get("changes", []) + ours.get(row["title"], []))
             for row in (json.loads(read_text(table)) if table.exists() else [])]

@@ -17,7 +17,7 @@ from handout.cut import given_of, skeleton_of
 from handout.files import (MANIFEST, RECEIVED_SKELETONS, SHARED_MODULES, SOURCE_SUFFIXES, Files, is_folder_guide,
                            read_text, sha256_of, sums_in)
 from handout.labs import ROOT, Lab, lab_of, stages_of, version_of
-from handout.layout import SUBFOLDER
+from handout.layout import SUBFOLDER, place_of
 from handout.manual.contents import STUDENT_PAGES, TITLES
 from handout.manual.links import links_in, without_dead_links
 from handout.marks import has_sides, with_marked, without_marked
@@ -107,7 +107,7 @@ def _paths_of(commit: Commit, edition: Edition, stages: list[str]) -> list[str]:
     unwanted = "|".join([rf".*_({'|'.join(['hidden', *later])})_test\.(cc|play)",
                          *_held_back(commit.course, edition.stage)])
     paths = [path for path in commit.paths if re.fullmatch("|".join(wanted), path) and not re.fullmatch(unwanted, path)
-             and not any(lab.is_solution(path) for lab in labs) and not is_folder_guide(commit.root / path)]
+             and not any(lab.is_solution(path) for lab in labs) and not is_folder_guide(place_of(commit.root, path))]
     course = commit.course
     if not course:
         return paths
@@ -126,7 +126,7 @@ def _attachments_in(course: Course | None, files: Files) -> list[str]:
 def _without_unused_figures(commit: Commit, files: Files) -> Files:
     """Applies to Raftlab's figures. audience_of() has already selected those that a course adds."""
     pages = "".join(text for path, text in files.items() if path.endswith(".md"))
-    ours = [path for path in files if path.startswith("handout/pages/figures/") and (commit.root / path).exists()]
+    ours = [path for path in files if path.startswith("handout/pages/figures/") and place_of(commit.root, path).exists()]
     unused = {path for path in ours if path.removeprefix("handout/pages/") not in pages}
     return {path: text for path, text in files.items() if path not in unused}
 

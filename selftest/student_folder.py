@@ -11,6 +11,7 @@ from grading.known_bugs.edits import Misfit, apply_edits
 from grading.known_bugs.solutions import write_files
 from handout.cxx import words_of
 from handout.labs import ROOT, Files, lab_of
+from handout.layout import matching
 from selftest.shortcuts.shortcut import LABS, finished, read_header_and_edits
 
 CORE = [stage for lab in LABS for stage in lab.core]
@@ -61,7 +62,7 @@ def bugs_of_first_seed(stage: str) -> dict[str, Files]:
     solution = finished(stage, stage)
     later_names = _names_in(lab_of(stage, LABS).reference()) - _names_in(solution)
     bugs = {}
-    for path in sorted(ROOT.glob(f"tests/{lab_of(stage, LABS).folder}/known_bugs/*.bug")):
+    for path in matching(ROOT, f"tests/{lab_of(stage, LABS).folder}/known_bugs/*.bug"):
         text = path.read_text(encoding="utf-8")
         has_witness = re.search(rf"^Witness: \w+{stage}\.\w+ 1$", text, re.MULTILINE)
         if not has_witness or "\nBuilds on:" in text:

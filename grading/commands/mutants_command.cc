@@ -44,8 +44,7 @@ absl::StatusOr<std::vector<Mutant>> SelectZoo(const MutantsOptions& options, con
     return absl::InvalidArgumentError(
         absl::StrCat("no stage is called ", options.stage, NearestHint(options.stage, stages)));
   }
-  ASSIGN_OR_RETURN(auto all, LoadZoo(options.zoo.empty() ? site.root + "/tests" : options.zoo,
-                                     site.root + "/releases/solutions", labs));
+  ASSIGN_OR_RETURN(auto all, LoadZoo(options.zoo, site.root, labs));
   if (options.no_variants || options.rates)
     std::erase_if(all, [](const Mutant& mutant) { return mutant.control; });
   return SelectMutants(all, options.names, options.stage);

@@ -34,7 +34,7 @@ def compiles(solution: Solution, lab: Lab) -> bool:
     changed = [path for path, text in solution.files.items() if text != solution.base.get(path)]
     has_header = any(path.endswith(".h") for path in changed)
     compiler = [*shlex.split(os.environ.get("CXX", "c++")), "-std=c++20", "-fsyntax-only", "-DLAB_SOLUTION=1",
-                "-iquote.", f"-I{lab.root}", "-include", "cmake/precompiled.h"]
+                "-iquote.", f"-I{lab.root}", f"-I{lab.home}", "-include", "cmake/precompiled.h"]
     with tempfile.TemporaryDirectory() as work:
         write_files(solution.files, Path(work))
         return all(subprocess.run([*compiler, path], cwd=work, capture_output=True).returncode == 0
@@ -64,7 +64,7 @@ def main() -> int:
     checking = commands.add_parser("check", help="names each file whose stored edits or quotes no longer fit")
     checking.add_argument("lab", nargs="?", choices=folders, help="checks only this lab's known bugs and variants")
     checking.add_argument("--paths", action="store_true", help="prints only the paths of those files")
-    commands.add_parser("archive", help="packs each lab's reference and variants into releases/solutions/")
+    commands.add_parser("archive", help="packs each lab's reference and variants into grading/known_bugs/releases/")
     writing = commands.add_parser("write", help="writes the source files of one, and changed_lines.txt")
     writing.add_argument("lab", choices=folders)
     writing.add_argument("mutant", type=Path, metavar="path")

@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Packs a lab's reference and variants, so that instructors' bugs still fit in later releases (releases/README.md)."""
+"""Packs a lab's reference and variants, so that instructors' bugs still fit in later releases (grading/known_bugs/releases/README.md)."""
 
 import io
 import tarfile
@@ -15,7 +15,7 @@ def archive(lab: Lab) -> None:
     """Keeps an existing archive of this version, because it is closer to what was released."""
     version = version_of(lab.root)
     for kind, files in (("reference", lab.reference()), ("variants", _variants_of(lab))):
-        path = lab.root / f"releases/solutions/{lab.folder}/{kind}-{version}.tar.xz"
+        path = lab.root / f"grading/known_bugs/releases/{lab.folder}/{kind}-{version}.tar.xz"
         if path.exists():
             print(f"kept {path.relative_to(lab.root)}, which exists already")
             continue

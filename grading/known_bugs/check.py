@@ -76,7 +76,7 @@ def _stale_judgements(lab: Lab) -> Iterator[Finding]:
     names = {candidate.name for candidate in candidates_in(Source(lab, "", lab.reference()))} if harmless else set()
     for name in harmless:
         if name not in names and "-in-" not in name:
-            yield Finding(f"tests/{lab.folder}/known_bugs/harmless.txt",
+            yield Finding(str((lab.home / "tests" / lab.folder / "known_bugs/harmless.txt").relative_to(lab.root)),
                           f"the function of {name} has changed, so this line has no effect.", is_error=False)
 
 

@@ -62,7 +62,7 @@ def candidates_in(source: Source) -> Iterator[Candidate]:
 
 def harmless_in(lab: Lab) -> dict[str, str]:
     """Returns the reasons by the names of the edits. A file has a line `NAME: reason` for each."""
-    path = lab.root / "tests" / lab.folder / "known_bugs" / "harmless.txt"
+    path = lab.home / "tests" / lab.folder / "known_bugs" / "harmless.txt"
     reasons = {}
     for number, line in enumerate(read_text(path).removeprefix("\ufeff").splitlines() if path.exists() else [], 1):
         name, _, reason = map(str.strip, line.partition(":"))

@@ -21,6 +21,7 @@
 #include "runner/system/files.h"
 #include "runner/system/sort.h"
 #include "runner/system/status_macros.h"
+#include "runner/system/tree.h"
 #include "sim/rules.h"
 
 namespace grading {
@@ -185,7 +186,7 @@ Mutant ParseMutant(const std::string& name, const std::string& text, const Lab& 
   return mutant;
 }
 
-absl::StatusOr<std::vector<Mutant>> LoadZoo(const std::string& folder, const std::string& retired,
+absl::StatusOr<std::vector<Mutant>> LoadZoo(const std::string& folder, const std::string& tree,
                                             const std::vector<Lab>& labs) {
   std::vector<Mutant> bugs;
   std::vector<Mutant> variants;
@@ -197,7 +198,8 @@ absl::StatusOr<std::vector<Mutant>> LoadZoo(const std::string& folder, const std
     return absl::OkStatus();
   };
   for (const Lab& lab : labs) {
-    const fs::path home = fs::path(folder) / lab.folder;
+    const fs::path home =
+        folder.empty() ? InTree(tree, "tests/" + lab.folder) : folder + "/" + lab.folder;
     for (const fs::path& path : PathsIn(home / "known_bugs")) {
       if (HasChanges(path)) RETURN_IF_ERROR(load(path, lab, ParseMutant, &bugs));
     }
@@ -205,7 +207,8 @@ absl::StatusOr<std::vector<Mutant>> LoadZoo(const std::string& folder, const std
       if (fs::is_directory(path)) variants.push_back(LoadVariant(path, lab));
       if (HasChanges(path)) RETURN_IF_ERROR(load(path, lab, ParseVariant, &variants));
     }
-    for (const fs::path& path : PathsIn(fs::path(retired) / lab.folder / "retired")) {
+    for (const fs::path& path :
+         PathsIn(fs::path(tree) / "grading/known_bugs/releases" / lab.folder / "retired")) {
       variants.emplace_back(LoadVariant(path, lab)).is_retired = true;
     }
   }
@@ -216,7 +219,8 @@ absl::StatusOr<std::vector<Mutant>> LoadZoo(const std::string& folder, const std
   bugs.insert(bugs.end(), variants.begin(), variants.end());
   if (!bugs.empty()) return bugs;
   return absl::InvalidArgumentError(
-      absl::StrCat(folder, " has neither LAB/known_bugs/NAME.bug nor LAB/variants/NAME."));
+      absl::StrCat(folder.empty() ? tree + "/tests" : folder,
+                   " has neither LAB/known_bugs/NAME.bug nor LAB/variants/NAME."));
 }
 
 absl::StatusOr<std::vector<Mutant>> SelectMutants(const std::vector<Mutant>& zoo,

@@ -73,8 +73,8 @@ int SeedsToKill(const Mutant& mutant);
 Mutant ParseMutant(const std::string& name, const std::string& text, const Lab& lab);
 
 // Returns the mutants by name, then the controls by name. InvalidArgument if there are none.
-// The retired variants are in `retired`/LAB/retired/.
-absl::StatusOr<std::vector<Mutant>> LoadZoo(const std::string& folder, const std::string& retired,
+// An empty `folder` stands for tests/ of the tree, which also has the retired variants.
+absl::StatusOr<std::vector<Mutant>> LoadZoo(const std::string& folder, const std::string& tree,
                                             const std::vector<Lab>& labs);
 
 // Selects by name, number or pattern (`names`, empty: all) and by stage (`stage`, empty: any).

@@ -19,6 +19,7 @@
 #include "runner/system/process.h"
 #include "runner/system/run_limited.h"
 #include "runner/system/status_macros.h"
+#include "runner/system/tree.h"
 
 namespace grading {
 namespace {
@@ -99,7 +100,7 @@ class Builder {
     std::string all = absl::StrCat(options, Sha256Hex(reference), "\n");
     for (const std::string& path : lab_.SolutionPaths(work_)) {
       ASSIGN_OR_RETURN(const auto text, ReadTextFile(work_ / path));
-      const auto original = ReadTextFile(absl::StrCat(site_.root, "/", path));
+      const auto original = ReadTextFile(InTree(site_.root, path));
       if (!original.ok() || text != *original) changed_.insert(path);
       absl::StrAppend(&all, path, Sha256Hex(text), "\n");
     }
@@ -168,7 +169,8 @@ class Builder {
 
   // The mutant's headers have priority. Messages show its files with their paths in the tree.
   absl::Status CompileOne(const std::string& source, std::vector<std::string>* objects) {
-    const fs::path file = (fs::exists(work_ / source) ? work_ : fs::path(site_.root)) / source;
+    const fs::path file =
+        fs::exists(work_ / source) ? work_ / source : fs::path(InTree(site_.root, source));
     objects->push_back(work_ / absl::StrCat(file.filename().string(), ".o"));
     return RunCompiler({"-iquote", work_, absl::StrCat("-ffile-prefix-map=", work_.string(), "/="),
                         "-c", file, "-o", objects->back()});

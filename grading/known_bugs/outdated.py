@@ -14,6 +14,7 @@ from pathlib import Path
 from grading.known_bugs.solutions import Solution, solution_of, stored_references
 from handout.cxx import words_of
 from handout.labs import Files, Lab, lab_in
+from handout.layout import place_of
 
 _LIBRARY = ("labgob", "labrpc", "sim", "linearizability")  # a solution may use the names of these folders
 _OTHERS_NAMESPACES = ("std", "absl", "boost")
@@ -45,7 +46,7 @@ def lost_names(solution: Solution, lab: Lab) -> list[str]:
     known = _words_around(lab.root, lab.folder).union(_OTHERS_METHODS, *map(_words_in, solution.base.values()))
     # A variant may read the limits from a table of rules.
     tables = re.findall(r'#include "(tests/\w+/rules\.h)"', "".join(solution.files.values()))
-    known = known.union(*(_words_in((lab.root / table).read_text()) for table in set(tables)))
+    known = known.union(*(_words_in(place_of(lab.root, table).read_text()) for table in set(tables)))
     used: set[str] = set()
     declared: set[str] = set()
     for path, text in solution.files.items():
@@ -88,7 +89,7 @@ def _words_in(text: str) -> frozenset[str]:
 def _words_around(root: Path, folder: str) -> frozenset[str]:
     """Returns the words in the headers of the library and of the labs below, and in the lab's given files."""
     lab = lab_in(folder, root)
-    headers = [header for part in (*_LIBRARY, *lab.builds_on) for header in (root / part).glob("*.h")]
+    headers = [header for part in (*_LIBRARY, *lab.builds_on) for header in place_of(root, part).glob("*.h")]
     texts = [*(header.read_text() for header in headers), *lab.given_files().values()]
     return frozenset().union(*map(_words_in, texts))
 
@@ -98,6 +99,6 @@ def _earlier_words(root: Path, folder: str) -> frozenset[str]:
     """Returns the words of the released references, and of the last commit if the tree has one."""
     texts = [text for files in stored_references(lab_in(folder, root)) for text in files.values()]
     if shutil.which("git"):
-        texts.append(subprocess.run(["git", "grep", "-h", "", "HEAD", "--", f"{folder}/*.h"], cwd=root,
-                                    capture_output=True, text=True).stdout)
+        texts.append(subprocess.run(["git", "grep", "-h", "", "HEAD", "--", f"{folder}/*.h"],
+                                    cwd=lab_in(folder, root).home, capture_output=True, text=True).stdout)
     return frozenset().union(*map(_words_in, texts))

@@ -13,6 +13,7 @@ from pathlib import Path
 from grading.known_bugs.edits import FIRST_LINE, Misfit, apply_edits, parse_edits
 from handout.labs import Files, Lab
 
+_RELEASES = "grading/known_bugs/releases"
 SUFFIXES = (".bug", ".variant", ".patch")
 
 
@@ -58,7 +59,7 @@ def _solutions_of(path: Path, lab: Lab, reference: Files, through: tuple[Path, .
 
 def mutants_of(lab: Lab) -> list[Path]:
     """Returns the lab's known bugs and variants."""
-    tests = lab.root / "tests" / lab.folder
+    tests = lab.home / "tests" / lab.folder
     return sorted(path for path in [*tests.glob("known_bugs/*"), *tests.glob("variants/*")]
                   if path.is_dir() or path.suffix in SUFFIXES)
 
@@ -97,8 +98,8 @@ def _files_in(folder: Path, lab: Lab) -> Files:
 
 def _find_variant(name: str, bug: Path, lab: Lab) -> Path:
     """Looks beside the bug first, and then among the project's own variants."""
-    ours = lab.root / "tests" / lab.folder / "variants"
-    retired = lab.root / "releases/solutions" / lab.folder / "retired"
+    ours = lab.home / "tests" / lab.folder / "variants"
+    retired = lab.root / _RELEASES / lab.folder / "retired"
     for folder in (bug.parent.parent / "variants", ours, retired):
         for suffix in ("", *SUFFIXES):
             if (folder / (name + suffix)).exists():
@@ -110,8 +111,8 @@ def _stored(kind: str, lab: Lab) -> Iterator[Files]:
     def version_of(path: Path) -> list[int]:  # the oldest archives have a commit in its place
         found = re.search(r"-(\d+)\.(\d+)\.(\d+)", path.name)
         return list(map(int, found.groups())) if found else []
-    homes = (f"releases/solutions/{lab.folder}", f"tests/{lab.folder}/known_bugs")  # an instructor may keep some with the bugs
-    archives = [path for home in homes for path in lab.root.glob(f"{home}/{kind}-*.tar.xz")]
+    homes = (lab.root / _RELEASES / lab.folder, lab.home / "tests" / lab.folder / "known_bugs")  # an instructor may keep some there
+    archives = [path for home in homes for path in home.glob(f"{kind}-*.tar.xz")]
     return map(_unpack, sorted(archives, key=version_of, reverse=True))
 
 
@@ -127,7 +128,7 @@ def _bases(builds_on: str, lab: Lab, reference: Files, through: tuple[Path, ...]
     else:
         variant = _find_variant(builds_on, through[-1], lab)
         yield from (solution.files for solution in _solutions_of(variant, lab, reference, through))
-        is_in_tree = any(variant.resolve().is_relative_to(lab.root / home) for home in ("tests", "releases"))
+        is_in_tree = any(variant.resolve().is_relative_to(home) for home in (lab.home / "tests", lab.root / _RELEASES))
         if may_use_archives() and is_in_tree:
             yield from stored_variants(builds_on, lab)
 

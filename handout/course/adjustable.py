@@ -8,6 +8,7 @@ from pathlib import Path
 
 from handout.files import read_text
 from handout.labs import Lab, lab_of
+from handout.layout import matching
 from handout.usage_error import UsageError
 from handout.rules import Rule, load_tables
 
@@ -49,7 +50,7 @@ def time_in(text: str) -> timedelta | None:
 def load_adjustable(root: Path) -> dict[str, Adjustable]:
     """Returns an entry for each of Raftlab's rules, by its id. Most entries allow nothing."""
     tables = load_tables(root)
-    listed = {name: entry for path in root.glob("tests/*/rules.h") for name, entry in _entries_in(path).items()}
+    listed = {name: entry for path in matching(root, "tests/*/rules.h") for name, entry in _entries_in(path).items()}
     found = {}
     for name, rule in tables.rules.items():
         entry = listed.get(name)

@@ -17,6 +17,7 @@ from handout.course.tests import without_comments
 from handout.course.top_files import TOP
 from handout.files import CXX_SUFFIXES, Files, sha256_of
 from handout.labs import stages_of
+from handout.layout import place_of
 
 _ABSENT = "its stage is not in [stages]"
 _SECRET = "its path says hidden or private"
@@ -99,7 +100,7 @@ def _by_kind(course: Course, path: str) -> Audience | None:
         return Audience("", _SECRET) if path.endswith(CXX_SUFFIXES) else None
     if path == f"{PAGES}weeks.md" and sha256_of(course.files[path]) in _GENERATED_SCHEDULES:
         return Audience("", "unedited since `course --new`; students get the schedule of course.toml")
-    if path.startswith(PAGES) and (course.root / path).exists():
+    if path.startswith(PAGES) and place_of(course.root, path).exists():
         return from_stage([stage_of_our_page(course, path) or course.stages[0]], "replaces ours")
     if re.fullmatch(rf"{PAGES}(.*\.md|steps/\w\w\.json)|{TOP}.*", path):
         named = [course.stages[0], *_words_of(path), *_first_stages_of_labs(course, path)]

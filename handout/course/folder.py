@@ -16,6 +16,7 @@ from handout.course.tests import HIDDEN, Test, declared_tests
 from handout.course.top_files import TOP, obstacle_of
 from handout.files import Files
 from handout.labs import Lab, lab_in, stages_of
+from handout.layout import place_of
 from handout.usage_error import UsageError
 
 PAGES = "handout/pages/"
@@ -30,7 +31,7 @@ def own_labs(folder: Path, root: Path, ours: list[Lab]) -> list[Lab]:
         if extended := next((other for other in ours if other.name == lab.name), None):
             raise UsageError(f"{manifest}: {extended.folder}/ is lab {lab.name} already, and a course cannot add a stage "
                           f'to it; give your lab another digit or letter, with "builds_on": ["{extended.folder}"].')
-        if lab.folder in RESERVED_FOLDERS or (root / lab.folder).exists() or (root / "tests" / lab.folder).exists():
+        if lab.folder in RESERVED_FOLDERS or place_of(root, lab.folder).exists() or (root / "tests" / lab.folder).exists():
             raise UsageError(f"{manifest.parent}: Raftlab has a folder {lab.folder}/, too; give your lab another folder.")
         if not LAB_FOLDER.fullmatch(lab.folder):
             raise UsageError(f"{manifest.parent}: a lab's folder name may only contain lowercase letters and digits.")
@@ -126,7 +127,7 @@ def _check_references(lab: Lab, labs: list[Lab]) -> None:
     for words, valid, kind in ((lab.builds_on, folders, "lab"), (needs, stages, "stage")):
         for word in words:
             if word not in valid:
-                raise UsageError(f"{lab.root / lab.folder}/lab.json: there is no {kind} {word}; "
+                raise UsageError(f"{lab.home / lab.folder}/lab.json: there is no {kind} {word}; "
                               f"the nearest is {nearest(str(word), valid)}.")
 
 

@@ -17,6 +17,7 @@ from handout.course.taken_names import alias_of, with_aliases
 from handout.course.tests import Test, declared_tests, our_sources, stage_of
 from handout.files import Files, is_folder_guide
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of
+from handout.layout import place_of
 from handout.usage_error import UsageError
 
 _LONGEST_KEY_PATH = 255  # bytes; the limit of Linux for one name
@@ -87,7 +88,7 @@ def _join_tests(folder: Path, root: Path, labs: list[Lab], files: Files,
     own, remarks = own_tests(folder, files, sources, labs, reserved)
     replaced = [test.name for test in own if test.name in ours]
     taken = [path for path in files if path.startswith("tests/")
-             and (root / path).exists() and not is_folder_guide(root / path)]
+             and place_of(root, path).exists() and not is_folder_guide(place_of(root, path))]
     remarks += [f"Raftlab now has a test {name}, too. Yours replaces it; rename yours to use both."
                 for name in replaced]
     remarks += [f"Raftlab has a file {path}, too. Our tests use ours, and your course uses yours, as {alias_of(path)}."

@@ -151,9 +151,9 @@ class Course:
         lab = lab_of(stage, self.labs)
         if lab.is_alone:
             return [other for other, _ in labs_until(stage, self.labs)]
-        tests = (lab.root / "tests" / lab.folder).glob("**/*")
+        tests = (lab.home / "tests" / lab.folder).glob("**/*")
         texts = [path.read_text(errors="replace") for path in tests
-                 if path.suffix in (".h", ".cc") and "variants" not in path.relative_to(lab.root).parts]
+                 if path.suffix in (".h", ".cc") and "variants" not in path.relative_to(lab.home).parts]
         tops = set(re.findall(r'^#include "(?:tests/)?(\w+)/', "\n".join(texts), re.MULTILINE))
         tops |= {"raft"} if "oracles" in tops else set()  # tests/oracles/ comes with lab 2
         return [other for other in self.labs if other.folder in tops or other.folder in lab.builds_on]

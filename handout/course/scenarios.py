@@ -18,7 +18,7 @@ _MOST_TITLE_BYTES = 95  # tests::Worth
 
 def scenario_test(folder: Path, path: str, text: str, lab: Lab, suites: dict[str, str]) -> Test:
     """Raft2B.LostEntry is the test of raft_2b_lost-entry_test.play. `suites` has Raftlab's suite of each stage."""
-    if not (lab.root / "tests" / lab.folder / "play/lab.cc").exists():
+    if not (lab.home / "tests" / lab.folder / "play/lab.cc").exists():
         raise UsageError(f"{folder / path}: lab {lab.name} has no scenarios; {SCENARIO_LABS} have them.")
     if len(bytes_of(text)) > MOST_SCENARIO_BYTES:
         raise UsageError(f"{folder / path}: {SCENARIO_LIMIT}.")

@@ -23,6 +23,7 @@ from handout.course.model import Course
 from handout.course.published import PUBLISHED
 from handout.course.workshop import build_in_workshop
 from handout.files import SHARED_MODULES, Files, locked, read_text, sha256_of, write_changed
+from handout.layout import ELECTIVES
 from handout.marks import without_marked
 from handout.machine import user_cache
 from handout.private import make_cache_folder
@@ -98,7 +99,8 @@ def sources_of(course: Course) -> Files:
     files = {"CMakeLists.txt": top, "CMakePresets.json": read_text(root / "CMakePresets.json")}
     files |= {path: read_text(root / path) for path in SHARED_MODULES}
     for folder in folders:
-        files |= {path: read_text(root / path) for path in _paths_below(root, folder, ("known_bugs", "variants"))}
+        for home in (root, root / ELECTIVES):
+            files |= {path: read_text(home / path) for path in _paths_below(home, folder, ("known_bugs", "variants"))}
     return files
 
 

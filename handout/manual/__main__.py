@@ -8,6 +8,7 @@ from pathlib import Path
 
 from handout.files import bytes_of, read_text, write_whole
 from handout.labs import ROOT, load_labs
+from handout.layout import matching, name_of, read_named, text_in_place
 from handout.manual.costs import costs_file, lists_other_tests
 from handout.manual.failures import Failures
 from handout.manual.tables import Tables
@@ -18,11 +19,12 @@ from handout.rules import stale_pages
 def right_texts(failures: Failures) -> dict[Path, str]:
     """Returns the new text of each page that is stale. Leaves out the pages that fail."""
     tables, with_rules = Tables(), stale_pages()
-    pages = [path for pattern in ("README.md", "docs/*.md", "handout/pages/*.md") for path in sorted(ROOT.glob(pattern))]
+    pages = [path for pattern in ("README.md", "docs/*.md", "handout/pages/*.md") for path in matching(ROOT, pattern)]
     texts = {}
     for path in pages:
         with failures.at(path):
-            texts[path] = tables.filled(with_rules.get(path) or read_text(path))
+            name = name_of(path.relative_to(ROOT))
+            texts[path] = text_in_place(ROOT, name, tables.filled(with_rules.get(path) or read_named(ROOT, name)))
     return {path: text for path, text in texts.items() if text != read_text(path)}
 
 

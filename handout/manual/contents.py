@@ -62,7 +62,7 @@ CONTENTS = {
         "selftest/checks.md": "Checks",
         "selftest/gaps.md": "Gaps in the tests",
         "selftest/situations.md": "Situations",
-        "releases/README.md": "Data of earlier releases",
+        "grading/known_bugs/releases/README.md": "Solutions of earlier releases",
     },
     # LAB_STAFF end
 }

@@ -15,7 +15,7 @@ _SEED = 1
 
 
 def costs_file(lab: Lab) -> Path:
-    return lab.root / "tests" / lab.folder / "costs.csv"
+    return lab.home / "tests" / lab.folder / "costs.csv"
 
 
 def first_runs(build: Path, lab: Lab, names: Sequence[str]) -> list[dict[str, Any]]:

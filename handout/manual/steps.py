@@ -10,6 +10,7 @@ from dataclasses import dataclass
 
 from handout.files import Files, read_text
 from handout.labs import ROOT
+from handout.layout import place_of
 from handout.usage_error import UsageError
 
 
@@ -24,7 +25,7 @@ def steps_of(stage: str, own_files: Files = {}) -> list[Step]:
     """A table among a course's `own_files` replaces Raftlab's."""
     path, steps = f"handout/pages/steps/{stage}.json", []
     try:
-        for number, row in enumerate(json.loads(own_files.get(path) or read_text(ROOT / path)), 1):
+        for number, row in enumerate(json.loads(own_files.get(path) or read_text(place_of(ROOT, path))), 1):
             lines = _with_hanging_indents(row["text"])
             if row.get("passes"):
                 lines += ["", "**Checked by:** " + ", ".join(f"`{name}`" for name in row["passes"])]

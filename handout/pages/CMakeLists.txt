@@ -2,7 +2,7 @@
 
 # clang's -Wthread-safety refuses some of the known bugs that the pages show. Sanitizers find nothing in a page.
 if(LAB_SOLUTION AND NOT LAB_SANITIZE AND NOT CMAKE_CXX_COMPILER_ID MATCHES Clang)
-  raftlab_check(lab_pages ABOUT handout/pages tests/*/*_test.cc tests/*/*/*_test.cc tools/runner/results/report_* tools/launcher/commands.ini *.h
+  raftlab_check(lab_pages ABOUT handout/pages electives tests/*/*_test.cc tests/*/*/*_test.cc tools/runner/results/report_* tools/launcher/commands.ini *.h
                 NEEDS python3 COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/check_pages --build ${PROJECT_BINARY_DIR})
   raftlab_check(lab_page_commands LONG NEEDS python3
                 COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/check_pages --build ${PROJECT_BINARY_DIR} --all)

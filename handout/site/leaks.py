@@ -11,6 +11,7 @@ from handout.course.contents import searchable
 from handout.course.published import PUBLISHED
 from handout.files import text_of
 from handout.labs import ROOT
+from handout.layout import matching
 from handout.leaks import solution_lines
 from handout.site.pages import Site
 
@@ -18,7 +19,7 @@ from handout.site.pages import Site
 def secrets_in(site: Site) -> Iterator[str]:
     """Yields one sentence for each finding."""
     solution = {_essence(line): place for line, place in solution_lines(site.labs).items()}
-    bugs = {path.stem for path in ROOT.glob("tests/*/known_bugs/*") if path.suffix in (".bug", ".patch")}
+    bugs = {path.stem for path in matching(ROOT, "tests/*/known_bugs/*") if path.suffix in (".bug", ".patch")}
     # The file for the package has its own search, because its tests may share lines with a solution's given code.
     yield from site.problems
     texts = {path: unpacked(text) for path, text in searchable(site.files).items() if path != f"downloads/{PUBLISHED}"}

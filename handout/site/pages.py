@@ -22,6 +22,7 @@ from handout.course.published import PUBLISHED
 from handout.course.students_build import find_helpers
 from handout.files import Files, read_text
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of, stages_until
+from handout.layout import matching, place_of, read_named
 from handout.leaks import hidden_tests_in
 from handout.manual.contents import CONTENTS, INDEX, STUDENT_PAGES, TITLES
 from handout.manual.links import links_in, without_dead_links
@@ -84,7 +85,7 @@ class Site:
 
 def site_of_project() -> Site:
     labs = load_labs()
-    pages = _read([HOME, INDEX, *TITLES, *(f"{PAGES}{path.name}" for path in (ROOT / PAGES).glob("*.md"))])
+    pages = _read([HOME, INDEX, *TITLES, *(f"{PAGES}{path.name}" for path in matching(ROOT, f"{PAGES}*.md"))])
     return Site("Raftlab", labs, stages_of(labs), pages | _read(_linked_files(pages)), is_for_students=False)
 
 
@@ -261,7 +262,7 @@ def _table_of(columns: dict[str, list[str]]) -> list[str]:
 
 
 def _read(paths: list[str]) -> Files:
-    return {path: read_text(ROOT / path) for path in paths if (ROOT / path).is_file()}
+    return {path: read_named(ROOT, path) for path in paths if place_of(ROOT, path).is_file()}
 
 
 def _linked_files(pages: Files) -> list[str]:

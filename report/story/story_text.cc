@@ -40,8 +40,9 @@ std::string SourceAt(const std::string& place) {
   const char* const root = std::getenv("RAFTLAB_ROOT");
   const fs::path folder =
       is_loaded ? program.parent_path() : fs::path(root != nullptr ? root : ".");
-  const fs::path source = folder / place.substr(0, colon);
   std::error_code ignored;
+  fs::path source = folder / place.substr(0, colon);
+  if (!fs::exists(source, ignored)) source = folder / "electives" / place.substr(0, colon);
   if (fs::last_write_time(source, ignored) > fs::last_write_time(program, ignored)) return "";
   std::ifstream file(source);
   std::string text;

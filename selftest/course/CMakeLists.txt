@@ -8,7 +8,7 @@ raftlab_check(shared_facts ABOUT handout/course handout/assignments.py tools/lau
               COMMAND ${python} ${here}/shared_facts_test.py)
 raftlab_check(course_published ABOUT handout/course handout/pages docs/syllabus.md tests/raft tools/publish
               COMMAND ${python} ${here}/published_test.py)
-raftlab_check(course_contract ABOUT handout/course handout/pages tests/*/rules.h NEEDS markdown-it
+raftlab_check(course_contract ABOUT handout/course handout/pages tests/*/rules.h electives/tests/*/rules.h NEEDS markdown-it
               COMMAND ${python} ${here}/contract_test.py)
 raftlab_check(course_published_labs ABOUT handout/course handout/cut.py handout/leaks.py examples/batching
                     tools/launcher/staff_labs.py
@@ -29,7 +29,7 @@ if(LAB_SOLUTION)
   raftlab_check(course_handouts ABOUT handout/course handout/pages tools/publish COMMAND ${python} ${here}/handouts_test.py)
   raftlab_check(course_grades ABOUT handout/course grading/gradebook grading/reports
                 COMMAND ${python} ${here}/grades_test.py)
-  raftlab_check(course_limits ABOUT handout/course tests/*/rules.h sim/world/adjustable* tools/runner/course*
+  raftlab_check(course_limits ABOUT handout/course tests/*/rules.h electives/tests/*/rules.h sim/world/adjustable* tools/runner/course*
                       grading/course_site* grading/judge_version*
                 COMMAND ${python} ${here}/limits_test.py Entries Runs)
   raftlab_check(course_marks ABOUT handout/course ${class_reports} grading/gradebook docs/marks.md
@@ -43,7 +43,7 @@ endif()
 if(LAB_SOLUTION AND TARGET raftlab_student_package)
   # The sample course: what its outputs contain, and whether they work for their receivers.
   raftlab_check(course_outputs ABOUT handout/course handout/site handout/tree.py handout/autograder.py tools/publish
-                      grading/reports grading/gradescope releases/samples/course-all-features.tar.xz
+                      grading/reports grading/gradescope selftest/releases/samples/course-all-features.tar.xz
                 NEEDS mkdocs COMMAND ${python} ${here}/outputs_test.py Everyday)
   raftlab_check(course_outputs_long LONG COMMAND ${python} ${here}/outputs_test.py Long)
   set(receiver COMMAND ${python} ${here}/receivers_test.py)

@@ -20,6 +20,7 @@ from handout.course.published import parse_published
 from handout.course.runs import run_tests
 from handout.course.students_build import try_limits
 from handout.labs import ROOT, load_labs
+from handout.layout import matching
 from handout.usage_error import UsageError
 from tools.install.folder.course_news import news_between
 
@@ -123,7 +124,7 @@ class Entries(LimitsCase):
     def test_the_lists_agree_with_the_rules_and_the_tests(self):
         self.limit(ALL_OFF, EVERYTHING)
         self.assertCountEqual(self.load().dropped, {test for it in RULES.values() for test in it.tests})
-        tables = "".join(path.read_text() for path in ROOT.glob("tests/*/rules.h"))
+        tables = "".join(path.read_text() for path in matching(ROOT, "tests/*/rules.h"))
         changeable = [id_ for id_, it in RULES.items() if it.ranges or it.may_be_off]
         self.assertCountEqual(re.findall(r'constinit \w+ \w+\{\s*"([^"]*)"', tables), changeable)
         for id_ in changeable:

@@ -19,7 +19,7 @@ from handout.files import Files, read_text
 from handout.labs import ROOT, lab_of, load_labs
 from handout.site.leaks import unpacked
 
-SAMPLE = ROOT / "releases/samples/course-all-features.tar.xz"
+SAMPLE = ROOT / "selftest/releases/samples/course-all-features.tar.xz"
 DOCUMENT, PART = "RATIONALE.md", "write-up"
 PUBLIC_TESTS = ("Raft2A.EvenCluster", "Raft2A.FirstLeader")  # one in C++, and one scenario
 ATTACHMENTS = [f"handout/pages/{name}" for name in ("slides.pdf", "figures/Board.JPG", "timeouts.csv")]

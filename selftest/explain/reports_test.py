@@ -42,7 +42,7 @@ def races_of(run):
 class Reports(unittest.TestCase):
     def witness_of(self, lab, name):
         """Returns the program with the known bug, the test, the seed, and the report."""
-        [file] = ROOT.glob(f"tests/{lab}/known_bugs/{name}*.bug")
+        [file] = [path for top in ("", "electives/") for path in ROOT.glob(f"{top}tests/{lab}/known_bugs/{name}*.bug")]
         test, seed = re.search(r"^Witness: (\S+) (\d+)", file.read_text(), re.MULTILINE).groups()
         program = program_for(built(file.stem)[0])
         [run] = runs_of(program, [test], seed)

@@ -54,7 +54,7 @@ class MisfitsTest(unittest.TestCase):
     def copy_tree(self):
         """Leaves out the real known bugs, which take most of the time, and the omissions that name them."""
         folders = ("cmake", "grading", "handout", "labgob", "labrpc", "linearizability", "report", "sim", "tests")
-        for folder in (*folders, "selftest/fit", "selftest/shortcuts", *(lab.folder for lab in load_labs())):
+        for folder in (*folders, "selftest/fit", "selftest/shortcuts", "electives", *(lab.folder for lab in load_labs() if lab.home == ROOT)):
             ignored = shutil.ignore_patterns("*.bug", "*.shortcut", "*.xz", "*_test.py", "omissions", "variants")
             shutil.copytree(ROOT / folder, self.tree / folder, ignore=ignored)
         for path in (ROOT / "lab", ROOT / "CMakeLists.txt", *ROOT.glob("selftest/shortcuts/*/2A_*.shortcut")):
@@ -77,7 +77,7 @@ class MisfitsTest(unittest.TestCase):
         before = self.known_bugs("check", "--paths")
         self.assertEqual((before.stdout, before.returncode), ("", 0))
 
-        self.assertIn("wrote releases/solutions/raft/reference-", self.known_bugs("archive").stdout)
+        self.assertIn("wrote grading/known_bugs/releases/raft/reference-", self.known_bugs("archive").stdout)
         replace(self.tree / "raft/raft.h", FIELD, f"other_{FIELD}")
         replace(self.tree / "tests/oracles/sample.cc", "marbles", "keys")
         self.assertNotIn("wrote", self.known_bugs("archive").stdout)

@@ -9,10 +9,11 @@ from pathlib import Path
 
 from grading.known_bugs.edits import Edit, Misfit
 from handout.labs import ROOT
+from handout.layout import matching
 from selftest.shortcuts.shortcut import HERE, header_and_edits, read_header_and_edits
 
 STEPS = {path.stem: json.loads(path.read_text(encoding="utf-8"))
-         for path in sorted(ROOT.glob("handout/pages/steps/*.json"))}
+         for path in matching(ROOT, "handout/pages/steps/*.json")}
 
 
 @dataclass(frozen=True)
@@ -48,6 +49,6 @@ def read_omissions(stage: str) -> Iterator[Omission]:
 
 
 def _known_bug(number: str) -> Path:
-    for path in ROOT.glob(f"tests/*/known_bugs/{number}_*.bug"):
+    for path in matching(ROOT, f"tests/*/known_bugs/{number}_*.bug"):
         return path
     raise Misfit(f"there is no known bug {number}.")

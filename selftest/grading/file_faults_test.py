@@ -190,7 +190,7 @@ class Long(FaultCase):
 
     def test_a_conversion(self):
         shutil.rmtree(self.work / "grades")
-        shutil.unpack_archive(ROOT / "releases/samples/grades-3.tar.xz", self.work / "old")
+        shutil.unpack_archive(ROOT / "selftest/releases/samples/grades-3.tar.xz", self.work / "old")
         next((self.work / "old").rglob("grades.json")).parent.rename(self.work / "grades")
         self.sweep(["export", "all", "grades"], 150)
 

@@ -16,6 +16,7 @@ from listing_reader import applied
 from handout.cxx import words_of
 from handout.files import Files, read_text, write_files
 from handout.labs import ROOT, lab_of, load_labs, stages_of
+from handout.layout import matching
 from handout.pieces import Piece, pieces_of
 from handout.step_solution import (listing_of, pieces_by_step, pieces_of_stage, starting_code_of,
                                    untagged_solution_of)
@@ -76,7 +77,7 @@ class SolutionTest(FolderCase):
                     self.assert_same_code(files, untagged_solution_of(lab, stage))
 
     def test_so_do_the_listings_of_its_steps_in_their_order(self) -> None:
-        for table in sorted(ROOT.glob("handout/pages/steps/*.json")):
+        for table in matching(ROOT, "handout/pages/steps/*.json"):
             with self.subTest(table.stem):
                 lab = lab_of(table.stem, LABS)
                 files, by_step = starting_code_of(lab, table.stem), pieces_by_step(lab, table.stem)

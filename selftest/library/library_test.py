@@ -17,10 +17,11 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT))
+from handout.layout import matching  # noqa: E402
 from selftest.counted import at_least  # noqa: E402
 
 BUILD = Path(sys.argv[1]).resolve()
-LABS = [manifest.parent.name for manifest in ROOT.glob("*/lab.json")]
+LABS = [manifest.parent.name for manifest in matching(ROOT, "*/lab.json")]
 SEEDS = "200"
 
 # The blocks of the manual's walk, by their language.

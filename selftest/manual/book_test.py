@@ -16,6 +16,7 @@ from urllib.parse import unquote
 from handout import chapter
 from handout.files import Files, read_text, write_files
 from handout.labs import ROOT
+from handout.layout import matching, read_named
 from handout.manual.links import anchors_of
 from handout.manual.steps import steps_of
 from handout.tree import Edition, tree_of
@@ -24,13 +25,13 @@ from tools.install.package.sources import Sources
 from tools.launcher.book.menu import marks_of_steps
 from tools.launcher.read import write_pages
 
-GUIDED = sorted(path.stem for path in ROOT.glob("handout/pages/steps/*.json"))
+GUIDED = sorted(path.stem for path in matching(ROOT, "handout/pages/steps/*.json"))
 TASK = r'(?s)<section class="task">.*?</section>'
 HINTS = r'(?s)<details class="hints">.*?</details>'
 
 
 def page_of(stage: str) -> str:
-    return read_text(ROOT / f"handout/pages/{stage}.md")
+    return read_named(ROOT, f"handout/pages/{stage}.md")
 
 
 def body_of(markdown: str) -> str:

@@ -9,6 +9,7 @@ import unittest
 from handout.comments import without_comments
 from handout.course.dropped import without_dropped
 from handout.labs import ROOT, load_labs, stages_of
+from handout.layout import matching, place_of
 from handout.leaks import solution_lines
 from handout.manual.links import anchors_of, links_in
 from handout.manual.steps import steps_of, task_of_step
@@ -59,7 +60,7 @@ class CorePagesTest(unittest.TestCase):
             self.assertEqual(re.findall(r"(?m)^(?:#+ )?Hints\b.*", page), ["## Hints"], stage)
 
     def test_a_caption_begins_with_words_and_ends_with_its_command(self) -> None:
-        captions = [caption for path in ROOT.glob("handout/pages/*.md")
+        captions = [caption for path in matching(ROOT, "handout/pages/*.md")
                     for caption in re.findall(r"(?s)\.svg\)\n\n(\*.*?)\n(?:\n|<!-- end)", path.read_text())
                     if "./lab " in caption]
         self.assertGreater(len(captions), 30)
@@ -111,10 +112,10 @@ class StepsTest(unittest.TestCase):
                 self.assertLess(text.index("### "), text.index("### Task"), step.title)
 
     def test_each_step_has_hints_and_names_a_section_of_its_page(self) -> None:
-        tables = sorted(ROOT.glob("handout/pages/steps/*.json"))
+        tables = matching(ROOT, "handout/pages/steps/*.json")
         self.assertTrue(tables)
         for table in tables:
-            page = (ROOT / f"handout/pages/{table.stem}.md").read_text()
+            page = place_of(ROOT, f"handout/pages/{table.stem}.md").read_text()
             hints = page.partition("\n## Hints\n")[2]
             for number, step in enumerate(json.loads(table.read_text()), 1):
                 with self.subTest(table.stem, step=number):
@@ -122,7 +123,7 @@ class StepsTest(unittest.TestCase):
                     self.assertRegex(page, rf"\n###? {re.escape(step['section'])}\n")
 
     def test_a_constructor_of_a_skeleton_warns_of_its_moved_parameters(self) -> None:
-        code = "".join(path.read_text() for path in ROOT.glob("handout/skeletons/*/*.cc"))
+        code = "".join(path.read_text() for path in matching(ROOT, "handout/skeletons/*/*.cc"))
         constructors = re.findall(r"(?ms)^(\w+)::\1(\([^{]*)\{\n(.*?)^\}", code)
         moved = [(name, body) for _, head, body in constructors for name in re.findall(r"std::move\((\w+)\)", head)]
         self.assertGreater(len(moved), 5)
@@ -161,7 +162,7 @@ class StepsTest(unittest.TestCase):
 class FoldsTest(unittest.TestCase):
     def test_each_page_folds_its_tests_and_rules_after_the_submission(self) -> None:
         for stage in stages_of(LABS):
-            body, _, end = (ROOT / f"handout/pages/{stage}.md").read_text().partition("## Hand in\n")
+            body, _, end = place_of(ROOT, f"handout/pages/{stage}.md").read_text().partition("## Hand in\n")
             for head in ("| test | subject |", "| id | rule |"):
                 self.assertIn(f"</summary>\n\n{head}", end, stage)
                 self.assertNotIn(head, body + re.sub(FOLD, "", end), stage)

@@ -14,6 +14,7 @@ from pathlib import Path
 
 from handout.files import write_files
 from handout.labs import ROOT, load_labs
+from handout.layout import place_of
 from handout.leaks import solution_lines
 from handout.manual.links import links_in
 from handout.marks import without_marked
@@ -36,7 +37,7 @@ CONTEXTS = {
 
 
 def section_of(stage):
-    page = without_marked("LAB_GUIDE", stage, (ROOT / f"handout/pages/{stage}.md").read_text())
+    page = without_marked("LAB_GUIDE", stage, place_of(ROOT, f"handout/pages/{stage}.md").read_text())
     return re.search(r"(?ms)^### The essential API\n(.*?)^##", page)[1]
 
 

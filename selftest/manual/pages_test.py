@@ -8,6 +8,7 @@ import unittest
 from handout.cut import solution_of
 from handout.files import is_folder_guide
 from handout.labs import ROOT, load_labs, stages_of
+from handout.layout import matching, place_of
 from handout.manual.contents import INDEX, STUDENT_PAGES, TITLES
 from handout.manual.links import anchors_of, links_in, without_dead_links
 from handout.marks import without_marked
@@ -16,10 +17,10 @@ from tools.launcher.table import read_table
 
 GUIDES = [f"{folder}/README.md" for folder in
           ("raft", "kvraft", "shardkv", "labrpc", "labgob", "sim", "report", "tests", "tests/raft", "handout", "grading", "tools",
-           "tools/install", "tools/practice")]
+           "electives", "tools/install", "tools/practice")]
 MANUAL = {path: (ROOT / path).read_text() for path in ["README.md", INDEX, *TITLES] if (ROOT / path).exists()}
 PAGES = MANUAL | {str(path.relative_to(ROOT)): path.read_text()
-                  for pattern in ("handout/pages/*.md", "examples/*/README.md", *GUIDES) for path in ROOT.glob(pattern)}
+                  for pattern in ("handout/pages/*.md", "examples/*/README.md", *GUIDES) for path in matching(ROOT, pattern)}
 # Files of the reader, of a handout, or of an earlier release.
 ELSEWHERE = re.compile(r"[A-Z]{3}|batch/|mine|6A|hidden|_own_|weeks|notes|lost-entry|lecture|received\.json|facts\.py|rubric\.csv|release\.sh|handout/practice|handout/new|\.\.\.")
 
@@ -85,12 +86,12 @@ class PagesTest(unittest.TestCase):
         folders = "|".join(path.name for path in ROOT.iterdir() if path.is_dir() and not path.name.startswith(("build", ".", "site")))
         self.assertEqual([f"{page}: {path}" for page, text in MANUAL.items()
                           for path in re.findall(rf"`((?:{folders})/[\w./-]*)`", text)
-                          if not (ROOT / path).exists() and not ELSEWHERE.search(path)], [])
+                          if not place_of(ROOT, path).exists() and not ELSEWHERE.search(path)], [])
 
     def test_the_files_in_folder_guides_exist(self):
         self.assertEqual([f"{page}: {path}" for page in GUIDES
                           for path in re.findall(r"`([a-z][\w/]*(?:/|\.(?:h|cc|py|toml|ini|cmake)))`", PAGES[page])
-                          if not (ROOT / path).exists() and not ((ROOT / page).parent / path).exists()
+                          if not place_of(ROOT, path).exists() and not ((ROOT / page).parent / path).exists()
                           and not path.startswith("build/")], [])
 
     def test_students_receive_no_folder_guide(self):

@@ -19,6 +19,7 @@ from urllib.parse import unquote
 from chromium import await_text
 from handout.files import read_text, write_files
 from handout.labs import ROOT, load_labs, stages_of
+from handout.layout import matching, read_named
 from handout.leaks import solution_lines
 from handout.manual.contents import STUDENT_PAGES, TITLES
 from handout.manual.runs import MARKED
@@ -195,7 +196,7 @@ class Students(Case):
         seen = [unpacked(text) for path, text in files.items() if not path.startswith("assets/")]
         seen += [html.unescape(re.sub("<[^>]*>", "", text)) for path, text in files.items() if path.startswith(("docs/", "handout/"))]
         everything = "\n".join({line for text in seen for line in text.split("\n")})
-        bugs = [path.stem for path in ROOT.glob("tests/*/known_bugs/*.bug")]
+        bugs = [path.stem for path in matching(ROOT, "tests/*/known_bugs/*.bug")]
         later = [f"Lab {stage}:" for stage in stages_of(load_labs()) if stage != "2A"]
         page = read_text(ROOT / "handout/pages/2A.md")
         guide = re.search(r"(?s)### Task 1\n(?:(?!LAB_GUIDE end).)*?([A-Za-z ,]{40})", page)[1]
@@ -367,7 +368,7 @@ class Project(Case):
         files = texts_of(self.out)
         self.assert_closed(files)
         for path in [*TITLES, *(f"handout/pages/{stage}.md" for stage in stages_of(load_labs()))]:
-            page, text = files[path.replace("/README.md", "/index.md").replace(".md", ".html")], read_text(ROOT / path)
+            page, text = files[path.replace("/README.md", "/index.md").replace(".md", ".html")], read_named(ROOT, path)
             for kind, _, _, part in MARKED.findall(text):
                 if kind in ("figure", "moments"):
                     self.assertIn("runs/" + re.search(r"figures/(\S+)\.svg", part)[1] + ".html", page)

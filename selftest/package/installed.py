@@ -75,7 +75,7 @@ class InstalledCase(unittest.TestCase):
         """Unpacks a sample of an earlier release into a folder below `work`."""
         folder = self.work / sample
         folder.mkdir()
-        self.run_in(folder, "tar", "-xJf", ROOT / f"releases/samples/{sample}.tar.xz")
+        self.run_in(folder, "tar", "-xJf", ROOT / f"selftest/releases/samples/{sample}.tar.xz")
         return folder
 
     def solve(self, folder: Path, stage: str) -> None:

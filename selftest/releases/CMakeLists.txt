@@ -1,9 +1,9 @@
 # The stored data of earlier releases still opens (docs/upgrading.md).
 raftlab_unit_test(old_formats_test SOURCES old_formats_test.cc DEPS migrations)
 
-set(samples ${PROJECT_SOURCE_DIR}/releases/samples)
+set(samples ${CMAKE_CURRENT_SOURCE_DIR}/samples)
 if(NOT EXISTS ${samples})  # an autograder has no samples, because they contain solutions
-  raftlab_check(releases COMMAND sh -c "echo 'skipped: this tree has no releases/samples' && exit 77")
+  raftlab_check(releases COMMAND sh -c "echo 'skipped: this tree has no selftest/releases/samples' && exit 77")
   return()
 endif()
 

@@ -11,7 +11,7 @@ from itertools import zip_longest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-SAMPLES = ROOT / "releases/samples"
+SAMPLES = ROOT / "selftest/releases/samples"
 BUILD = Path(os.environ["RAFTLAB_BUILD"])
 STAFF_TOOL = BUILD / "grading/raftlab_staff"
 RELEASES = ("62a7c7d", "0218729", "3cfb6420", "7d3ec6a7", "229f2654", "976fb4c4", "fc0ba328", "47b1ae58", "772a2dc6",

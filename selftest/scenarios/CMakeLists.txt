@@ -15,6 +15,6 @@ set(python NEEDS python3 COMMAND env PYTHONPATH=${PROJECT_SOURCE_DIR} RAFTLAB_RO
 raftlab_check(scenario_steps ABOUT tests/play docs/scenarios.md raft_player kvraft_player paxos_player
                     tools/launcher/scenarios.py
               ${python} ${CMAKE_CURRENT_SOURCE_DIR}/steps_test.py)
-raftlab_check(scenario_verdicts ABOUT tests/play tests/raft tests/kvraft tests/paxos
+raftlab_check(scenario_verdicts ABOUT tests/play tests/raft tests/kvraft electives/tests/paxos
               ${python} ${CMAKE_CURRENT_SOURCE_DIR}/verdicts_test.py Everyday)
 raftlab_check(scenario_verdicts_long LONG ${python} ${CMAKE_CURRENT_SOURCE_DIR}/verdicts_test.py Long)

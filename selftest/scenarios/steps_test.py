@@ -88,7 +88,7 @@ class Format(unittest.TestCase):
             b"title caf\xe9\nhael": "Did you mean `heal`?"})
 
     def test_the_header_names_exactly_the_stages_of_the_manifest(self):
-        playable = [lab for lab in LABS.values() if (lab.root / "tests" / lab.folder / "play").is_dir()]
+        playable = [lab for lab in LABS.values() if (lab.home / "tests" / lab.folder / "play").is_dir()]
         self.assertEqual(re.findall(r"\b[0-9A-Z]\b", SCENARIO_LABS), sorted(lab.name for lab in playable))
         for lab in playable:
             *known, unknown = Player(lab.folder).run([f"lab {stage}" for stage in [*lab.stages, f"{lab.name}Z"]])

@@ -6,10 +6,11 @@ import tarfile
 import unittest
 
 from handout.labs import ROOT
+from handout.layout import matching
 from selftest.scenarios.player import Player
 from selftest.scenarios.random_steps import random_scenario, random_steps
 
-SHIPPED = {path.stem: (path.parents[1].name, path.read_text()) for path in sorted(ROOT.glob("tests/*/play/*.play"))}
+SHIPPED = {path.stem: (path.parents[1].name, path.read_text()) for path in matching(ROOT, "tests/*/play/*.play")}
 BUGS = {"split-vote": ("E02", "raft.one-vote"),
         "old-leader": ("R01", "raft.old-term"),
         "log-repair": ("R09", "raft.same-entry"),
@@ -69,7 +70,7 @@ class Everyday(Case):
 
     def test_the_reference_passes_the_scenarios_of_earlier_releases(self):
         played = 0
-        for sample in ROOT.glob("releases/samples/scenarios-*.tar.xz"):
+        for sample in ROOT.glob("selftest/releases/samples/scenarios-*.tar.xz"):
             with tarfile.open(sample) as archive:
                 for member in archive:
                     self.assert_pass(Player(member.name.split("/")[1]).run([archive.extractfile(member).read()]))

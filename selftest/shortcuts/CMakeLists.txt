@@ -3,7 +3,7 @@ raftlab_check(prices LONG NEEDS python3 bwrap COMMAND python3 -B ${CMAKE_CURRENT
 
 set(ablations python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ablations_test.py)
 raftlab_check(ablations_fit ABOUT selftest/shortcuts handout/pages ${graded_tests} NEEDS python3 COMMAND ${ablations})
-raftlab_check(one_ablation ABOUT selftest/shortcuts tests/mapreduce NEEDS python3 bwrap COMMAND ${ablations} ${tool} MB_1_*)
+raftlab_check(one_ablation ABOUT selftest/shortcuts electives/tests/mapreduce NEEDS python3 bwrap COMMAND ${ablations} ${tool} MB_1_*)
 raftlab_check(ablations LONG NEEDS python3 bwrap COMMAND ${ablations} ${tool})
 # Grading hundreds of known bugs takes hours.
 raftlab_check(ablations_and_bugs SOAK NEEDS python3 bwrap COMMAND ${ablations} ${tool} --bugs 20)

@@ -18,6 +18,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from grading.known_bugs.solutions import mutants_of, solution_of  # noqa: E402
 from handout.labs import ROOT, lab_of  # noqa: E402
+from handout.layout import place_of  # noqa: E402
 from selftest.counted import at_least  # noqa: E402
 from selftest.shortcuts.shortcut import HALF, LABS, all_ablations, grade  # noqa: E402
 
@@ -26,7 +27,7 @@ LEAST_SHARE_OF_BETTER_BUGS = 0.85
 
 
 def steps_of(stage):
-    path = ROOT / "handout/pages/steps" / f"{stage}.json"
+    path = place_of(ROOT, f"handout/pages/steps/{stage}.json")
     return list(range(1, len(json.loads(path.read_text(encoding="utf-8"))) + 1)) if path.exists() else [None]
 
 

@@ -18,7 +18,7 @@ raftlab_check(long_run ABOUT selftest/selftest.sh tools/upkeep
 
 raftlab_check(changed ABOUT tools/upkeep COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/changed_test.py ${PROJECT_BINARY_DIR})
 raftlab_check(generate ABOUT handout/pages/make_figures COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/generate_test.py)
-raftlab_check(seed_plan ABOUT tests/*/known_bugs tests/*/seeds.csv tests/*/costs.csv
+raftlab_check(seed_plan ABOUT tests/*/known_bugs electives/tests/*/known_bugs tests/*/seeds.csv electives/tests/*/seeds.csv tests/*/costs.csv electives/tests/*/costs.csv
               COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/seed_plan_test.py)
 raftlab_check(step_output ABOUT selftest/step.sh COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/step_output_test.sh)
 
@@ -49,7 +49,7 @@ raftlab_check(misfits_are_named ABOUT grading/known_bugs selftest/fit selftest/s
               NEEDS python3 git COMMAND ${python_in_tree} ${PROJECT_SOURCE_DIR}/selftest/fit/misfits_test.py)
 raftlab_check(design_choices NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/design_choices_test.py)
 raftlab_check(generated_bugs NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/generated_bugs_test.py)
-raftlab_check(known_bug_edits ABOUT releases/solutions grading/known_bugs tests/*/known_bugs tests/*/variants
+raftlab_check(known_bug_edits ABOUT grading/known_bugs/releases grading/known_bugs tests/*/known_bugs electives/tests/*/known_bugs tests/*/variants electives/tests/*/variants
               COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/known_bug_edits_test.py)
 
 # Another version of the formatter has other opinions.

@@ -23,7 +23,7 @@ class DesignChoicesTest(unittest.TestCase):
     def test_pages_and_solutions_agree(self):
         for lab in load_labs():
             with self.subTest(lab.folder):
-                files = lab.solution_in(ROOT / "tests" / lab.folder / "variants" / f"seeded_{lab.folder}")
+                files = lab.solution_in(lab.home / "tests" / lab.folder / "variants" / f"seeded_{lab.folder}")
                 rows = re.findall(r'DesignChoice\s+(k\w+)\s*\{\s*"(\w+)",\s*"([^"]*)"', files.pop(f"{lab.folder}/design_choices.h", ""))
                 self.assertEqual({row[1:] for row in rows}, set().union(*map(items_of, lab.stages)))
                 used = {word for text in files.values() for word in words_of(text)}

@@ -10,11 +10,12 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from handout.labs import ROOT  # noqa: E402
+from handout.layout import matching  # noqa: E402
 from selftest.counted import at_least  # noqa: E402
 
-TABLES = {path: path.read_text() for path in ROOT.glob("tests/*/guesses.h")}
+TABLES = {path: path.read_text() for path in matching(ROOT, "tests/*/guesses.h")}
 SOURCES = {path: path.read_text(errors="replace") for folder in ("tests", "report", "sim", "labrpc")
-           for path in ROOT.glob(f"{folder}/**/*") if path.suffix in (".h", ".cc") and "variants" not in path.parts}
+           for path in matching(ROOT, f"{folder}/**/*") if path.suffix in (".h", ".cc") and "variants" not in path.parts}
 
 
 class Guesses(unittest.TestCase):

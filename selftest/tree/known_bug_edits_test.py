@@ -81,7 +81,7 @@ class FileTest(unittest.TestCase):
 
     def test_a_bug_builds_on_a_variant(self):
         lab = lab_in("raft")
-        for folder in ("tests/raft/variants/polling_ticker", "releases/solutions/raft/retired/event_loop"):
+        for folder in ("tests/raft/variants/polling_ticker", "grading/known_bugs/releases/raft/retired/event_loop"):
             files = self.files_of("a.bug", f"Builds on: {Path(folder).name}\n{self.BUG}".encode())
             variant = solution_of(lab.root / folder, lab, {}).files
             self.assertEqual({path: text.replace("  Wrong();\n", "") for path, text in files.items()}, variant)

@@ -59,7 +59,7 @@ if shutil.which("gdb") is None:
 with open(f"{root}/.vscode/launch.json") as file:
     configuration = json.load(file)["configurations"][0]
 failures = 0
-manifests = sorted(glob.glob(f"{root}/*/lab.json"))
+manifests = sorted(glob.glob(f"{root}/*/lab.json") + glob.glob(f"{root}/electives/*/lab.json"))
 assert manifests, f"{root} has no lab"
 for manifest in manifests:
     lab = os.path.basename(os.path.dirname(manifest))

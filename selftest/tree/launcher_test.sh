@@ -348,7 +348,7 @@ expect 0 $? "Raftlab $(sed -n 's/^CMAKE_PROJECT_VERSION:STATIC=//p' "$2/CMakeCac
 # ---- Help needs no package and no build. ----
 
 system "" "$all"
-mkdir "$root/mapreduce" && cp "$1/mapreduce/lab.json" "$root/mapreduce/"
+mkdir "$root/mapreduce" && cp "$1/electives/mapreduce/lab.json" "$root/mapreduce/"
 lab completion -- ''
 commands=$(<"$work/said")
 (($(wc -l <<<"$commands") > 30)) || fail "the completion offers too few commands"

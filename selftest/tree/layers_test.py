@@ -14,6 +14,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from handout.cxx import tokens_of  # noqa: E402
 from handout.files import read_text  # noqa: E402
 from handout.labs import ROOT, load_labs  # noqa: E402
+from handout.layout import name_of, place_of  # noqa: E402
 
 # Each folder may use those before it. A row of the drawing begins with its title, and LAB stands for the labs in their order.
 DRAWING = re.search(r"(?s)## Layers\n.*?```text\n(.*?)```", read_text(ROOT / "ARCHITECTURE.md"))[1]
@@ -90,10 +91,10 @@ class LayersTest(unittest.TestCase):
                                 cwd=ROOT, stdout=subprocess.PIPE, text=True, check=True).stdout.splitlines()
         self.assertIn("sim/world/world.h", listed)
         self.assertEqual([complaint for file in listed if (ROOT / file).exists()
-                          for complaint in layers.complaints(file, read_text(ROOT / file))], [])
+                          for complaint in layers.complaints(name_of(file), read_text(ROOT / file))], [])
 
     def test_each_folder_of_the_drawing_exists(self):
-        self.assertEqual([folder for folder in Layers(["raft"]).folders if not (ROOT / folder).is_dir()], [])
+        self.assertEqual([folder for folder in Layers(["raft"]).folders if not place_of(ROOT, folder).is_dir()], [])
 
     def test_allowed_code_passes(self):
         for file, text in (

@@ -12,6 +12,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from handout.labs import ROOT, load_labs  # noqa: E402
+from handout.layout import matching, place_of  # noqa: E402
 from handout.manual.runs import MARKED  # noqa: E402
 from handout.usage_error import UsageError  # noqa: E402
 from handout.quoted_limits import QUOTED  # noqa: E402
@@ -28,7 +29,8 @@ def code_of(path):
 
 # All code that can fail a graded test. Hidden tests belong to an instructor, and need no rules. clients.h has
 # the rules of the library.
-SOURCES = {path: code_of(path) for pattern in ("tests/*/*", "sim/**/*", "report/**/*", "labrpc/*") for path in sorted(ROOT.glob(pattern))
+SOURCES = {path: code_of(path) for pattern in ("tests/*/*", "tests/*/??/*", "tests/*/support/**/*", "sim/**/*", "report/**/*", "labrpc/*")
+           for path in matching(ROOT, pattern)
            if path.suffix in (".h", ".cc") and path.name not in ("rule.h", "rules.h", "guesses.h", "verdict.h", "excuses.h", "clients.h")
            and not path.name.endswith("_hidden_test.cc")}
 
@@ -72,7 +74,7 @@ class ProseTest(unittest.TestCase):
         for lab in load_labs():
             for at, stage in enumerate(lab.stages):
                 rules = [rule for earlier in lab.stages[:at + 1] for rule in TABLES.of_stage(earlier)]
-                if found := untied_limits((ROOT / f"handout/pages/{stage}.md").read_text(), rules):
+                if found := untied_limits(place_of(ROOT, f"handout/pages/{stage}.md").read_text(), rules):
                     untied[stage] = found
         self.assertEqual(untied, COINCIDENCES, "handout/quoted_limits.py explains the markers")
 
@@ -85,7 +87,7 @@ class ProseTest(unittest.TestCase):
         for lab in load_labs():
             texts = [*(lab.skeleton() | lab.given_files()).values()]
             comments = " ".join(re.findall("//(.*)", "".join(texts)))
-            steps = " ".join(path.read_text() for path in ROOT.glob(f"handout/pages/steps/{lab.name}?.json"))
+            steps = " ".join(path.read_text() for path in matching(ROOT, f"handout/pages/steps/{lab.name}?.json"))
             rules = [rule for stage in lab.stages for rule in TABLES.of_stage(stage)]
             self.assertEqual(untied_limits(comments + steps, rules), [], lab.folder)
 
@@ -124,7 +126,7 @@ class TreeTest(unittest.TestCase):
 
     def test_a_test_names_only_rules_that_its_pages_have_listed(self):
         for lab in load_labs():
-            for path in (path for path in SOURCES if path.parent == ROOT / "tests" / lab.folder):
+            for path in (path for path in SOURCES if path.is_relative_to(lab.home / "tests" / lab.folder)):
                 # A file without a stage in its name serves all stages.
                 own = [stage for stage in lab.stages if f"_{stage.lower()}_" in path.name] or lab.stages[-1:]
                 stages = ["all", "", *lab.stages[:lab.stages.index(own[0]) + 1]]
@@ -136,13 +138,13 @@ class TreeTest(unittest.TestCase):
 
     def test_known_bugs_list_known_ids(self):
         ids = {rule.id for rule in TABLES.rules.values()}
-        for path in at_least(500, ROOT.glob("tests/*/known_bugs/*.bug")):
+        for path in at_least(500, matching(ROOT, "tests/*/known_bugs/*.bug")):
             for line in re.findall(r"^Reported as:(.*)", path.read_text(errors="replace"), re.MULTILINE):
                 self.assertEqual(set(line.replace(",", " ").split()) - ids, set(), path)
 
     def test_no_known_bug_dies_by_a_rule_of_a_later_stage(self):
         stages = {rule.id: rule.stage for rule in TABLES.rules.values()}
-        for path in at_least(500, ROOT.glob("tests/*/known_bugs/*.bug")):
+        for path in at_least(500, matching(ROOT, "tests/*/known_bugs/*.bug")):
             header = dict(re.findall(r"^(Stage|Reported as): *(.*)", path.read_text(errors="replace"), re.MULTILINE))
             for id_ in header.get("Reported as", "").replace(",", " ").split():
                 self.assertFalse(stages[id_][:1] == header["Stage"][0] and stages[id_] > header["Stage"], path)
@@ -151,7 +153,7 @@ class TreeTest(unittest.TestCase):
 class GeneratorTest(unittest.TestCase):
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        for path in [ROOT / "sim/rules.h", ROOT / "raft/lab.json", ROOT / "tests/oracles/rules.h", *ROOT.glob("handout/pages/2?.md")]:
+        for path in [ROOT / "sim/rules.h", ROOT / "raft/lab.json", ROOT / "tests/oracles/rules.h", *matching(ROOT, "handout/pages/2?.md")]:
             copy = self.root / path.relative_to(ROOT)
             copy.parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(path, copy)

@@ -16,12 +16,13 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from handout.cut import skeleton_of, solution_of  # noqa: E402
 from handout.labs import ROOT, lab_of, load_labs  # noqa: E402
+from handout.layout import matching  # noqa: E402
 from handout.pieces import pieces_of  # noqa: E402
 from handout.step_solution import OUR_NAMES, listing_of, pieces_by_step, pieces_of_stage  # noqa: E402
 
 PROGRAMS = Path(sys.argv.pop(1))
 LABS = load_labs()
-STEPS = {path.stem: json.loads(path.read_text()) for path in sorted(ROOT.glob("handout/pages/steps/*.json"))}
+STEPS = {path.stem: json.loads(path.read_text()) for path in matching(ROOT, "handout/pages/steps/*.json")}
 
 
 def rows_of(stage, *options):

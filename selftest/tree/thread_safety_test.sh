@@ -11,10 +11,10 @@ cd "$1" || exit 2
 # analyse TEXT: analyses the files in `sources`, followed by TEXT.
 analyse() {
   { printf '#include "%s"\n' "${sources[@]}" && echo "$1"; } |
-    "$clang" -std=c++20 -fsyntax-only -Wall -Wextra -Wno-missing-field-initializers -Wthread-safety -Werror -DLAB_SOLUTION=1 -I. -x c++ -
+    "$clang" -std=c++20 -fsyntax-only -Wall -Wextra -Wno-missing-field-initializers -Wthread-safety -Werror -DLAB_SOLUTION=1 -I. -Ielectives -x c++ -
 }
 clang=$2
-mapfile -t sources < <(for manifest in */lab.json; do ls "${manifest%/*}"/*.cc; done | grep -v '/program.cc$')
+mapfile -t sources < <(for manifest in {,electives/}*/lab.json; do ls "${manifest%/*}"/*.cc; done | grep -v '/program.cc$')
 ((${#sources[@]} >= 20)) || { echo "$1 has only ${#sources[@]} sources of solutions"; exit 1; }
 analyse '' || exit 1
 sources=(sim/mutex.h)

@@ -24,7 +24,7 @@ if(NOT LAB_ON_PAXOS)
   raftlab_check(wrong_write ABOUT tests/raft ${run_reports} COMMAND ${in_tree} ${here}/wrong_write_test.py Everyday)
   raftlab_check(variables_evidence ABOUT tests/raft tests/explain selftest/variables/unfinished ${run_reports}
                 COMMAND ${in_tree} ${here}/evidence_test.py)
-  raftlab_check(service_evidence ABOUT tests/kvraft tests/shardkv tests/paxos ${run_reports}
+  raftlab_check(service_evidence ABOUT tests/kvraft tests/shardkv electives/tests/paxos ${run_reports}
                 COMMAND ${in_tree} ${here}/service_evidence_test.py Everyday)
   raftlab_check(service_evidence_gate LONG COMMAND ${in_tree} ${here}/service_evidence_test.py Long)
   raftlab_check(wrong_write_gate LONG COMMAND ${in_tree} ${here}/wrong_write_test.py Long)

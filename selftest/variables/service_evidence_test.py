@@ -12,6 +12,7 @@ import unittest
 from pathlib import Path
 
 from handout.labs import ROOT
+from handout.layout import matching
 
 BUILD = Path(os.environ["RAFTLAB_BUILD"])
 CORE = ("3A", "3B", "4A", "4B")
@@ -29,7 +30,7 @@ def output_of(*command, **variables):
 class Case(unittest.TestCase):
     def story(self, number):
         """Returns the screen of the known bug's witness, in one line."""
-        [bug] = ROOT.glob(f"tests/*/known_bugs/{number}_*.bug")
+        [bug] = matching(ROOT, f"tests/*/known_bugs/{number}_*.bug")
         test, seed = re.search(r"(?m)^Witness: (.*)", bug.read_text())[1].split()
         self.replay = [*program_with(bug.parents[1].name, bug.stem), "--replay", test, "--seed", seed]
         return " ".join(output_of(*self.replay, "--story").split())
@@ -100,7 +101,7 @@ class Long(Case):
             reference = [BUILD / f"tests/{lab}_tests"]
             listed = map(json.loads, output_of(*reference, "--list").splitlines())
             tests = [it["name"] for it in listed if it["stage"] in CORE]
-            variants = sorted({path.stem for path in ROOT.glob(f"tests/{lab}/variants/*")})
+            variants = sorted({path.stem for path in matching(ROOT, f"tests/{lab}/variants/*")})
             for name in ("reference", *variants):
                 program = reference if name == "reference" else program_with(lab, f"variant-{name}")
                 sample = random.Random(name).sample(tests, 36 if name.startswith("seeded") else 12)

@@ -7,8 +7,8 @@ set_target_properties(test_play PROPERTIES EXCLUDE_FROM_ALL ON UNITY_BUILD_BATCH
 target_compile_options(test_play PRIVATE ${raftlab_quick_to_compile})
 
 foreach(lab ${raftlab_labs})
-  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${lab}/play/lab.cc)
-    raftlab_objects(${lab}_play SOURCES ${lab}/play/lab.cc DEPS test_harness)
+  if(EXISTS ${${lab}_root}/tests/${lab}/play/lab.cc)
+    raftlab_objects(${lab}_play SOURCES ${${lab}_root}/tests/${lab}/play/lab.cc DEPS test_harness)
     set_target_properties(${lab}_play PROPERTIES EXCLUDE_FROM_ALL ON)
   endif()
 endforeach()

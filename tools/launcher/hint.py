@@ -13,6 +13,7 @@ import textwrap
 
 from handout.assignments import printable
 from handout.files import plain_text
+from handout.layout import place_of
 from handout.usage_error import UsageError, fitted, with_typed_name
 from tools.launcher.assignments import schedule_of
 from tools.launcher.call import Call
@@ -96,7 +97,7 @@ def _task_text(workspace: Workspace, stage: str, number: int) -> str:
 
 
 def _hints_of(workspace: Workspace, stage: str) -> str:
-    page = workspace.root / f"handout/pages/{stage}.md"
+    page = place_of(workspace.root, f"handout/pages/{stage}.md")
     text = plain_text(page.read_bytes()) if page.exists() else ""
     found = _HINTS.search(_MARKUP.sub("", text))
     return found["body"].strip() if found else ""

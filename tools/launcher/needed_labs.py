@@ -8,6 +8,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
+from handout.layout import place_of
 from handout.manifest import Manifest
 from handout.usage_error import UsageError, say
 from handout.records import TEXT, has_shape, read_json
@@ -125,7 +126,7 @@ def has_passed_all_steps(root: Path, stage: str) -> bool:
 
 def read_steps(root: Path, stage: str) -> list[dict[str, Any]]:
     """Returns the table of tools/runner/guide/steps.h. It is empty if the stage has none, or one that the tool refuses."""
-    return _read_optional(root / f"handout/pages/steps/{stage}.json", _STEPS) or []
+    return _read_optional(place_of(root, f"handout/pages/steps/{stage}.json"), _STEPS) or []
 
 
 def _renumbered(root: Path, position: dict[str, Any]) -> dict[str, Any] | None:

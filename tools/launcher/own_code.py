@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable
 from pathlib import Path
 from typing import NamedTuple
 
+from handout.layout import place_of
 from handout.manifest import Manifest
 from tools.launcher import scenarios
 from tools.launcher.workspace import Workspace
@@ -31,7 +32,7 @@ def read_versions(paths: Iterable[Path]) -> Versions:
 
 
 def read_code(workspace: Workspace, labs: Iterable[Manifest]) -> Versions:
-    return read_versions((workspace.work or workspace.root) / path for lab in labs for path in workspace.own_files(lab))
+    return read_versions(place_of(workspace.work or workspace.root, path) for lab in labs for path in workspace.own_files(lab))
 
 
 def read_own_tests(workspace: Workspace) -> Versions:

@@ -13,6 +13,7 @@ from handout.boxes import STYLE
 from handout.chapter import chapter_of
 from handout.chapter_links import address_of, html_path, with_live_links
 from handout.files import Files, as_unicode, bytes_of, plain_text, read_text
+from handout.layout import home_of, matching, name_of, place_of, read_named
 from handout.manifest import Manifest
 from handout.usage_error import Fault, UsageError
 from tools.launcher.book.menu import PAST_ALL_STEPS, marks_of_steps, neighbours_of, parts_of, sidebar_of
@@ -44,13 +45,13 @@ def open_page(call: Call) -> None:
         raise Fault(f"cannot write the pages: {error}.") from error
     except ImportError as error:
         raise Fault(f"the book needs markdown-it-py and Pygments ({error}): install the packages python3-markdown-it "
-                    f"and python3-pygments, or read {(root / page).resolve()} as text.") from error
+                    f"and python3-pygments, or read {place_of(root, page).resolve()} as text.") from error
     show_page("Open this page in your browser:", out / html_path(page), out, starts[page])
 
 
 def write_pages(root: Path, out: Path) -> dict[str, str]:
     """Returns the anchor at which each page opens, or "" for its top."""
-    chapters = {page: chapter_of(as_unicode(plain_text((root / page).read_bytes()))) for page in _pages_in(root)}
+    chapters = {page: chapter_of(as_unicode(plain_text(bytes_of(read_named(root, page))))) for page in _pages_in(root)}
     labs, positions = Manifest.read_all(root), read_reached_steps(root)
     template = Template((_BOOK / "page.html").read_text("utf-8"))
     book = {f"{_ASSETS}/{file.name}": read_text(file) for file in (_BOOK / "book.css", _BOOK / "book.js", STYLE)}
@@ -73,7 +74,7 @@ def _attach(root: Path, page: str, path: str, book: Files) -> str | None:
     """Adds a file to which the page links, and returns its contents."""
     if path not in book and path.startswith(_WITH_ATTACHMENTS):
         # In a student's folder, the pages lie behind a link, and a course's data lies beside their real place.
-        source = (root / page).parent / posixpath.relpath(path, posixpath.dirname(page) or ".")
+        source = (home_of(root, path) / page).parent / posixpath.relpath(path, posixpath.dirname(page) or ".")
         if os.path.isfile(source):
             book[path] = read_text(source)
     return book.get(path)
@@ -94,7 +95,7 @@ def _pages_in(root: Path) -> list[str]:
     # LAB_STAFF begin
     patterns += ["CHANGELOG.md", "grading/review-answers.md", "handout/tags.md", "selftest/*.md"]
     # LAB_STAFF end
-    return [page.relative_to(root).as_posix() for pattern in patterns for page in sorted(root.glob(pattern))]
+    return [name_of(page.relative_to(root)) for pattern in patterns for page in matching(root, pattern)]
 
 
 def _start_of(marks: dict[str, str]) -> str:

@@ -15,6 +15,7 @@ from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 
 from handout.files import plain_text
+from handout.layout import place_of
 from handout.own_tests import MOST_SCENARIO_BYTES, SCENARIO_LABS, SCENARIO_SUFFIX
 from handout.usage_error import UsageError, say
 from tools.launcher.command_line import CommandLine, parse
@@ -29,7 +30,7 @@ _COURSE = "course"  # in the view of a student's folder, with the files of the c
 
 def playable_labs(workspace: Workspace) -> list[str]:
     labs = sorted(workspace.labs, key=lambda lab: lab.name)
-    return [lab.folder for lab in labs if (workspace.framework / "tests" / lab.folder / "play").is_dir()]
+    return [lab.folder for lab in labs if place_of(workspace.framework, f"tests/{lab.folder}/play").is_dir()]
 
 
 def own_files(workspace: Workspace) -> list[Path]:
@@ -39,7 +40,7 @@ def own_files(workspace: Workspace) -> list[Path]:
 def shipped_files(workspace: Workspace) -> list[Path]:
     """Returns those of the stages that the workspace has, in the order of the stages."""
     paths = [path for top in (workspace.framework, workspace.root / _COURSE) for lab in workspace.labs
-             for path in _files_in(top / "tests" / lab.folder / "play")]
+             for path in _files_in(place_of(top, f"tests/{lab.folder}/play"))]
     stages = {stage for lab in workspace.labs for stage in lab.stages}
     return sorted((path for path in paths if stage_of(path) in stages), key=stage_of)
 

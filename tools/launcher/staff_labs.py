@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from handout.assignments import key_of
+from handout.layout import matching
 from handout.manifest import Manifest
 from handout.usage_error import UsageError
 from tools.launcher.command_line import CommandLine, parse
@@ -105,7 +106,7 @@ def of_known_bugs(workspace: Workspace, line: CommandLine) -> list[str]:
 def _homes_of_bug(workspace: Workspace, name: str) -> set[str]:
     if not re.fullmatch(r"[A-Z]+[\d*?][\w*?]*", name):
         return set()
-    return {bug.parents[1].name for bug in workspace.root.glob("tests/*/known_bugs/*.bug")
+    return {bug.parents[1].name for bug in matching(workspace.root, "tests/*/known_bugs/*.bug")
             if fnmatchcase(f"{bug.stem}_", f"{name}_*")}
 
 

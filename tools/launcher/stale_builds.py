@@ -106,7 +106,7 @@ def _sources_in(folder: Path | os.DirEntry[str], is_top: bool = False) -> Iterat
 
 
 def _is_built(folder: Path) -> bool:
-    if folder.name in ("cmake", "tools", "handout"):
+    if folder.name in ("cmake", "electives", "tools", "handout"):
         return True
     has_rules = os.path.exists(folder / "CMakeLists.txt") or os.path.exists(folder / "lab.json")
     return has_rules and not os.path.exists(folder / "lab")  # that would be another tree

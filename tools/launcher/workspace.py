@@ -21,6 +21,7 @@ from pathlib import Path
 from typing import NamedTuple, NoReturn
 
 from handout.files import MANIFEST, write_files
+from handout.layout import place_of
 from handout.manifest import Manifest
 from handout.own_tests import OwnTests
 from tools.launcher.build import Pin, build_targets
@@ -134,7 +135,7 @@ class Workspace(NamedTuple):
 
     def _all_own_files(self) -> Iterator[Path]:
         yield from self.own_tests.all_files()
-        yield from ((self.work or self.root) / path for lab in self.labs for path in self.own_files(lab))
+        yield from (place_of(self.work or self.root, path) for lab in self.labs for path in self.own_files(lab))
 
 
 def open_tree(root: Path, preset: str = "") -> Workspace:

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from handout.layout import ELECTIVES
 from tools.lint import compilation
 from tools.lint.sources import Language, Tree, is_test
 from tools.upkeep.inputs import Inputs
@@ -75,7 +76,7 @@ def clang_tidy(tree: Tree, build: Path) -> Iterator[Job]:
             checks = ["--checks=-clang-diagnostic-unused-*"]
         elif file.parents[1].match(VARIANTS):
             options = [f"-I{_as_lab(file.parent, build)}", f"-I{tree.root}", *options]
-        elif (course := _course_around(file)) and course != tree.root:
+        elif (course := _course_around(file)) and course not in (tree.root, tree.root / ELECTIVES):
             options = [f"-I{course}", *options]
         headers = compilation.headers_of(file, options)
         linted = sorted(headers.intersection(files))

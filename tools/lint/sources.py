@@ -9,7 +9,7 @@ from pathlib import Path
 
 EXEMPT_LIST = Path("tools/lint/exempt.txt")
 # Data that earlier releases wrote. It must stay as it is, even if it contains source code.
-STORED_SAMPLES = Path("releases/samples")
+STORED_SAMPLES = Path("selftest/releases/samples")
 
 
 class Language(enum.Enum):

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 from handout.cxx import words_of
 from handout.labs import Lab, load_labs
+from handout.layout import matching
 from tools.practice.material import notes_of
 from tools.practice.recording import PARTS, Line, Message, Recording, Row, pack
 
@@ -64,8 +65,9 @@ class Censor:
     def __init__(self, lab: Lab) -> None:
         labs = [other for other in load_labs(lab.root) if other == lab or other.folder in lab.builds_on]
         given = [text for other in labs for text in (other.skeleton() | other.given_files()).values()]
-        judged = [path.read_text(errors="replace") for other in labs for path in lab.root.glob(f"tests/{other.folder}/*.cc")]
-        judged += [path.read_text(errors="replace") for path in lab.root.glob("handout/pages/*.md")]
+        judged = [path.read_text(errors="replace") for other in labs
+                  for path in matching(lab.root, f"tests/{other.folder}/**/*.cc") if "variants" not in path.parts]
+        judged += [path.read_text(errors="replace") for path in matching(lab.root, "handout/pages/*.md")]
         self._given = {word for text in given for word in words_of(text)}
         self._secret = {word for other in labs for text in other.reference().values() for word in words_of(text)}
         self._secret -= set(re.findall(r"\w+", "\n".join(given + judged)))

@@ -90,7 +90,7 @@ class Search:
         return [bug for turn in itertools.zip_longest(*by_rule.values()) for bug in turn if bug][:_MOST_BUGS]
 
     def _find_tests(self) -> None:
-        costs = self._lab.root / "tests" / self._lab.folder / "costs.csv"
+        costs = self._lab.home / "tests" / self._lab.folder / "costs.csv"
         calls = {row["test"]: int(row["rpcs"]) for row in csv.DictReader(costs.read_text().splitlines())} if costs.exists() else {}
         tests = [test["name"] for test in self._reference.ask("--list") if test["stage"] == self._stage and not test["hidden"]]
         self._tests = sorted(tests, key=lambda test: calls.get(test, 0))

@@ -63,7 +63,7 @@ def without_case(rule_id: str) -> str:
 
 
 def folder_of(lab: Lab) -> Path:
-    return lab.root / "tests" / lab.folder / "known_bugs"
+    return lab.home / "tests" / lab.folder / "known_bugs"
 
 
 def notes_of(lab: Lab) -> Notes:

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from handout.files import write_whole
 from handout.labs import Lab, lab_of, load_labs, stages_of
+from handout.layout import place_of
 from handout.usage_error import say
 from tools.practice.exercises import Search
 from tools.practice.programs import Json, build_of
@@ -60,7 +61,7 @@ def page_of(stage: str, viewer: str, exercises: list[Json]) -> str:
 def _digest_of(lab: Lab) -> str:
     folders = [*_COMMON, *(f"{top}{folder}" for folder in (lab.folder, *lab.builds_on) for top in ("", "tests/", "handout/skeletons/"))]
     digest = hashlib.sha256()
-    for path in [*sorted(_HERE.glob("*.py")), *(path for folder in folders for path in sorted((lab.root / folder).rglob("*")))]:
+    for path in [*sorted(_HERE.glob("*.py")), *(path for folder in folders for path in sorted(place_of(lab.root, folder).rglob("*")))]:
         if path.is_file() and "variants" not in path.parts:
             digest.update(path.name.encode() + hashlib.sha256(path.read_bytes()).digest())
     return digest.hexdigest()

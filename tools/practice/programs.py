@@ -76,7 +76,8 @@ class Programs:
     def compiler(self) -> list[str]:
         """Returns the command that compiles a file of the lab, with warnings."""
         if compiler := compiler_of_package(self.build):  # an installed tree
-            return [compiler, "-std=c++20", "-O1", "-Wall", "-Wextra", "-Wno-missing-field-initializers", f"-I{self.lab.root}"]
+            return [compiler, "-std=c++20", "-O1", "-Wall", "-Wextra", "-Wno-missing-field-initializers",
+                    f"-I{self.lab.root}", f"-I{self.lab.home}"]
         compiler = re.findall(r"^CMAKE_CXX_COMPILER:\w+=(.*)", read_text(self.build / "CMakeCache.txt"), re.MULTILINE)[0]
         return [compiler, f"@{self.build}/{self.lab.folder}/compiler_options.txt"]
 

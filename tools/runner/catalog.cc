@@ -20,6 +20,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
+#include "runner/system/tree.h"
 
 namespace runner {
 namespace {
@@ -211,7 +212,7 @@ absl::StatusOr<std::vector<UsualCost>> LoadCosts(const Site& site) {
   std::vector<UsualCost> all;
   for (const Lab& lab : labs) {
     const std::string path = absl::StrCat("tests/", lab.folder, "/costs.csv");
-    const auto csv = ReadTextFile(absl::StrCat(site.root, "/", path));
+    const auto csv = ReadTextFile(InTree(site.root, path));
     if (absl::IsNotFound(csv.status())) continue;  // nobody has measured this lab yet
     if (!csv.ok()) return csv.status();
     ASSIGN_OR_RETURN(const auto costs, ParseCosts(*csv, path));

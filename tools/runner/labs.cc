@@ -12,6 +12,7 @@
 #include "runner/system/files.h"
 #include "runner/system/sort.h"
 #include "runner/system/status_macros.h"
+#include "runner/system/tree.h"
 
 namespace runner {
 namespace {
@@ -82,7 +83,7 @@ std::vector<std::string> Lab::EditedPaths() const {
 }
 
 std::vector<std::string> Lab::SolutionPaths(const std::string& tree) const {
-  const fs::path home = absl::StrCat(tree, "/", folder);
+  const fs::path home = InTree(tree, folder);
   std::set<std::string> present;
   std::error_code error;
   for (fs::recursive_directory_iterator it(home,
@@ -126,7 +127,7 @@ std::map<std::string, std::string> ReceivedSkeletons(const std::string& tree) {
 }
 
 std::string SkeletonFolder(const std::string& tree, const std::string& folder) {
-  return absl::StrCat(tree, "/handout/skeletons/", folder);
+  return InTree(tree, "handout/skeletons/" + folder);
 }
 
 std::vector<std::string> CxxFilesIn(const std::string& folder) {
@@ -143,18 +144,17 @@ std::vector<std::string> CxxFilesIn(const std::string& folder) {
 
 absl::StatusOr<std::vector<Lab>> LoadLabs(const std::string& root) {
   std::vector<Lab> labs;
-  std::error_code error;
-  for (const auto& entry : fs::directory_iterator(root, error)) {
-    if (!fs::exists(entry.path() / kManifest)) continue;
-    Lab lab = {.folder = entry.path().filename()};
+  for (const std::string& folder : LabFoldersIn(root)) {
+    const fs::path place = InTree(root, folder);
+    Lab lab = {.folder = folder};
     const auto wrong = [&](absl::string_view why) {
       return absl::FailedPreconditionError(
           absl::StrCat(lab.folder, "/", kManifest, ": ", why, "."));
     };
-    auto manifest = ReadManifest(entry.path() / kManifest);
+    auto manifest = ReadManifest(place / kManifest);
     if (!manifest.ok()) return wrong(manifest.status().message());
     lab.manifest = *std::move(manifest);
-    if (const std::string mistake = FindMistake(lab, entry.path()); !mistake.empty())
+    if (const std::string mistake = FindMistake(lab, place); !mistake.empty())
       return wrong(mistake);
     labs.push_back(std::move(lab));
   }

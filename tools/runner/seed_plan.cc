@@ -12,6 +12,7 @@
 #include "runner/seeds.h"
 #include "runner/system/csv.h"
 #include "runner/system/files.h"
+#include "runner/system/tree.h"
 
 namespace runner {
 
@@ -27,7 +28,7 @@ bool ArePlanned(const std::vector<uint64_t>& seeds) {
 }
 
 std::string SeedPlanPath(const std::string& root, const std::string& lab) {
-  return absl::StrCat(root, "/tests/", lab, "/seeds.csv");
+  return InTree(root, absl::StrCat("tests/", lab, "/seeds.csv"));
 }
 
 absl::Status ReadSeedPlan(const std::string& path, SeedPlan* plan) {

@@ -9,6 +9,8 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
+from handout.layout import place_of
+
 _NOT_BUILT = "_NOT_BUILT"
 
 
@@ -45,7 +47,7 @@ def read_checks(root: Path, build: Path) -> list[Check]:
 
 def _expected_tests(program: str, root: Path, build: Path, numbers: dict[str, int]) -> list[Check]:
     """Takes the names from the lab's costs.csv. They all get a placeholder's number, so running one of them fails."""
-    costs = root / "tests" / program.removesuffix("_tests") / "costs.csv"
+    costs = place_of(root, f"tests/{program.removesuffix('_tests')}/costs.csv")
     rows = costs.read_text().splitlines()[1:] if costs.exists() else []
     names = [row.split(",")[0] for row in rows] or [program]
     return [Check(name, numbers[program + _NOT_BUILT], about=(), programs=(build / "tests" / program,), scripts=(),

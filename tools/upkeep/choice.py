@@ -37,7 +37,7 @@ class Choice:
 def choose(checks: Sequence[Check], inputs: Inputs, changed: Collection[str]) -> Choice:
     """Decides each everyday check by its own inputs, so that no declaration can hide a file from another check."""
     touched = inputs.with_includers(changed)
-    labs = {lab.folder for lab in load_labs()}
+    labs = {str((lab.home / lab.folder).relative_to(lab.root)) for lab in load_labs()}
     code = [path for path in touched if not path.endswith(".md")]
     # A program that has a lab's given files also has its solution, which ninja does not compile.
     touched |= {f"{lab}/program.h" for lab in labs for path in code if matches(path, lab)}

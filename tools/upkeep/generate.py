@@ -10,6 +10,7 @@ from pathlib import Path
 from handout.course.tests import stage_of
 from handout.files import read_text
 from handout.labs import Lab, load_labs
+from handout.layout import matching, name_of
 from handout.manual.costs import costs_file
 from handout.manual.failures import Failures
 from handout.manual.finished import Finished, update_costs
@@ -87,7 +88,7 @@ def _write_examples(root: Path, build: Path, labs: Sequence[Lab], since: str, is
     changed = changes_of(root, since).files  # now with the new costs
     inputs = Inputs(root, build, changed.union(files_of(root)))
     stale_labs = [lab for lab in labs if is_all or may_run_differently(lab, build, inputs, changed)]
-    pages = [page.stem for page in sorted(root.glob("handout/pages/*.md")) if _is_reached(page, stale_labs, changed)]
+    pages = [page.stem for page in matching(root, "handout/pages/*.md") if _is_reached(page, stale_labs, changed)]
     if not pages:
         return True
     print(f"checking the runs of the pages {', '.join(pages)}", flush=True)
@@ -100,12 +101,12 @@ def may_run_differently(lab: Lab, build: Path, inputs: Inputs, changed: Collecti
     sources = {path for path in inputs.of_program(build / f"tests/{lab.folder}_tests")
                if not path.startswith("tools/runner/")}
     sources.add(str(costs_file(lab).relative_to(lab.root)))  # if the costs have changed, so have the runs
-    return any(path in sources or path.startswith(solutions) for path in changed)
+    return any(path in sources or name_of(path).startswith(solutions) for path in changed)
 
 
 def _is_reached(page: Path, stale_labs: Sequence[Lab], changed: Collection[str]) -> bool:
     """Tells whether the page shows a run that may have changed."""
-    is_edited = f"handout/pages/{page.name}" in changed or _FIGURES in changed
+    is_edited = f"handout/pages/{page.name}" in map(name_of, changed) or _FIGURES in changed
     changed_names = {Path(path).stem for path in changed}
     # make_figures reports a command that is missing or wrong, so an edited page needs no valid one.
     parts = [(bug, COMMAND.search(text)) for kind, bug, _, text in MARKED.findall(read_text(page)) if kind in RUN_KINDS]

@@ -8,6 +8,7 @@ import subprocess
 from collections.abc import Callable, Collection, Iterable, Iterator
 from pathlib import Path
 
+from handout.layout import ELECTIVES
 from tools.launcher.table import read_table
 
 _INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
@@ -84,8 +85,8 @@ class Inputs:
         file = self._root / path
         if not file.is_file():
             return frozenset()
-        # A name may begin at the file's own folder, or at the root. C++ also includes the tools without "tools/".
-        folders = [os.path.dirname(path), "", *(["tools"] if path.endswith(_CXX) else [])]
+        # A name may begin at the file's own folder, or at the root. C++ also includes the tools and electives without that folder.
+        folders = [os.path.dirname(path), "", *(["tools", ELECTIVES] if path.endswith(_CXX) else [])]
         names = list(_names_in(path, file.read_text(errors="replace")))
         places = (os.path.normpath(os.path.join(folder, name)) for folder in folders for name in names)
         return self._files.intersection(places)

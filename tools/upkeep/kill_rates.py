@@ -26,7 +26,7 @@ class Bug:
 
 
 def rates_file(lab: Lab) -> Path:
-    return lab.root / "tests" / lab.folder / "known_bugs/kill_rates.csv"
+    return lab.home / "tests" / lab.folder / "known_bugs/kill_rates.csv"
 
 
 def known_bugs(lab: Lab) -> list[Bug]:

@@ -15,11 +15,11 @@ _WORD = re.compile(r"\w+|\S|\n")  # line ends count, because the first character
 def renamed_bugs(root: Path, changes: Changes, bugs: list[str]) -> list[str]:
     """`bugs` are paths of the form tests/LAB/known_bugs/NAME.bug."""
     found = []
-    for lab in sorted({Path(bug).parts[1] for bug in bugs}):
+    for lab in sorted(set(map(_lab_of, bugs))):
         old_sources = filter(_is_cxx, old_files_in(root, changes, lab))
         old = _names_in([old_text_of(root, changes, path) for path in old_sources])
         new = _names_in([read_text(path) for path in (root / lab).rglob("*") if _is_cxx(path.name)])
-        found += [bug for bug in bugs if Path(bug).parts[1] == lab and
+        found += [bug for bug in bugs if _lab_of(bug) == lab and
                   is_rename(old_text_of(root, changes, bug), read_text(root / bug), old - new, new - old)]
     return found
 
@@ -35,6 +35,11 @@ def is_rename(old_bug: str, new_bug: str, removed: Set[str], added: Set[str]) ->
     is_one_for_one = len(renames) == len(old_names) == len(new_names)
     follows_reference = old_names <= removed and new_names <= added
     return len(old) == len(new) and bool(renames) and is_one_for_one and follows_reference
+
+
+def _lab_of(bug: str) -> str:
+    """Returns the path of the folder with the reference."""
+    return str(Path(bug).parents[3] / Path(bug).parents[1].name)
 
 
 def _names_in(sources: list[str]) -> set[str]:

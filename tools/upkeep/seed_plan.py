@@ -57,7 +57,7 @@ def fit(tests: Sequence[Test], bugs: Sequence[Bug]) -> dict[str, int]:
 
 
 def plan_file(lab: Lab) -> Path:
-    return lab.root / "tests" / lab.folder / "seeds.csv"
+    return lab.home / "tests" / lab.folder / "seeds.csv"
 
 
 def read_plan(lab: Lab) -> dict[str, int]:

@@ -23,6 +23,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
+#include "runner/system/tree.h"
 
 namespace grading {
 namespace {
@@ -75,7 +76,7 @@ class Builder {
   }
 
   static absl::StatusOr<std::string> Read(const std::string& root, const std::string& path) {
-    std::optional<std::string> text = ReadFileBelow(root, path, kLargestSource);
+    std::optional<std::string> text = ReadFileBelow(RootWith(root, path), path, kLargestSource);
     if (!text) return absl::InternalError(absl::StrCat("cannot read ", root, "/", path, "."));
     return *std::move(text);
   }

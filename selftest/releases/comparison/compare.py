@@ -39,7 +39,7 @@ def all_cases(seeds: int) -> Iterator[Case]:
     for seed in range(1, seeds // _SEEDS_PER_COURSE + 1):
         yield Publishing(f"course-{seed}", draw_course(seed), with_build=True)
     # Building its custom lab would rebuild the framework.
-    sample = read_archive(ROOT / "releases/samples/course-all-features.tar.xz")
+    sample = read_archive(ROOT / "selftest/releases/samples/course-all-features.tar.xz")
     yield Publishing("course-sample", sample, with_build=False)
 
 

@@ -15,7 +15,7 @@ _PREFIX = f"{_CLONE}/build/student"
 _STAMP = f"{_PREFIX}/made"
 _ENTRY = f"{_PREFIX}/share/raftlab/tools/install/folder/__main__.py"
 # With the folders of the labs and of the framework, these have all files of the package.
-_SOURCES = ("lab", "CMakeLists.txt", "docs", "handout")
+_SOURCES = ("lab", "CMakeLists.txt", "docs", "electives", "handout")
 _ONLY_FOR_STAFF = ("known_bugs", "variants", "__pycache__")
 _FAULT = 3  # an exit code of ./lab
 

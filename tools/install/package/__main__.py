@@ -14,6 +14,7 @@ from pathlib import Path
 
 from handout.files import Files, bytes_of, read_text
 from handout.labs import ROOT, stages_of
+from handout.layout import name_of, place_of
 from handout.usage_error import FAILED, UsageError, Progress, exit_on_problem
 from handout.site.installers import SHIPPED, archives_of_version
 from tools.install.package.secrets import secrets_in_binaries, secrets_in_texts
@@ -104,13 +105,14 @@ def _exercises_of(sources: Sources) -> Files:
 def _archive_of(sources: Sources) -> bytes:
     def neutral(entry: tarfile.TarInfo) -> tarfile.TarInfo:
         entry.uid, entry.gid, entry.uname, entry.gname, entry.mtime = 0, 0, "", "", sources.time
-        entry.mode = 0o755 if entry.name in sources.programs else 0o644
+        entry.mode = 0o755 if name_of(entry.name) in sources.programs else 0o644
         return entry
 
     packed = io.BytesIO()
     with tarfile.open(fileobj=packed, mode="w", format=tarfile.GNU_FORMAT) as archive:
         for path in sources.paths:
-            archive.add(sources.root / path, path, recursive=False, filter=neutral)
+            place = place_of(sources.root, path)
+            archive.add(place, place.relative_to(sources.root), recursive=False, filter=neutral)
     return gzip.compress(packed.getvalue(), compresslevel=6, mtime=0)
 
 

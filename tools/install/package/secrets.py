@@ -17,7 +17,7 @@ def secrets_in_texts(sources: Sources, tree: Files) -> Iterator[str]:
     skeletons = {path: text for lab in sources.labs for path, text in skeleton_of(lab, lab.stages[-1]).items()}
     yield from problems_in(sources, tree | skeletons)
     for path in sorted(tree):
-        if re.search(r"^releases/|/(known_bugs|variants)/|_hidden_test\.cc$", path):
+        if re.search(r"/(known_bugs|variants|releases)/|_hidden_test\.cc$", path):
             yield f"{path} is only for the staff."
 
 

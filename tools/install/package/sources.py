@@ -10,6 +10,7 @@ from handout.commit import LONG_AGO, Commit
 from handout.cut import given_of
 from handout.files import MANIFEST, RECEIVED_SKELETONS, Files
 from handout.labs import Lab, labs_until, load_labs
+from handout.layout import name_of
 from handout.marks import with_marked, without_marked
 from handout.tree import Edition, sources_as_json, tree_of
 from handout.update import RECEIPT
@@ -41,8 +42,8 @@ class Sources(Commit):
             self.time = int(self._git("log", "-1", "--no-show-signature", "--format=%ct"))
         except (OSError, subprocess.CalledProcessError):
             paths, self.commit_text = _walk(root), ""
-        self.paths = sorted(path for path in paths if os.path.lexists(root / path))
-        self.programs = {path for path in self.paths if (root / path).is_file() and (root / path).stat().st_mode & 0o100}
+        self.paths = sorted(name_of(path) for path in paths if os.path.lexists(root / path))
+        self.programs = {name_of(path) for path in paths if (root / path).is_file() and (root / path).stat().st_mode & 0o100}
         self.programs.add("lab")
         self.labs = load_labs(root, set(self.paths))
 

@@ -27,6 +27,7 @@
 #include "runner/system/output_file.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
+#include "runner/system/tree.h"
 
 namespace runner {
 namespace {
@@ -125,11 +126,12 @@ std::vector<std::string> GdbCommand(const Site& site, const Catalog& catalog, co
                                     const std::vector<std::string>& program) {
   std::vector<std::string> command = {"gdb", "-q"};
   // An installed program was built elsewhere, so gdb finds its sources only by their names.
-  const std::string tests = "/tests/" + FolderOf(test.program);
+  const std::string lab = FolderOf(test.program);
+  const std::string tests = "tests/" + lab;
   for (const std::string& folder :
-       {std::string("/sim"), tests, tests + "/support",
+       {std::string("sim"), lab, tests, tests + "/support",
         tests + "/" + absl::AsciiStrToLower(test.stage), std::string()}) {
-    command.insert(command.end(), {"-d", site.root + folder});
+    command.insert(command.end(), {"-d", InTree(site.root, folder)});
   }
   for (const char* line :
        {"set confirm off", "set pagination off", "set print pretty on", "set breakpoint pending on",

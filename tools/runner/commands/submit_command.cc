@@ -35,6 +35,7 @@
 #include "runner/system/process.h"
 #include "runner/system/run_limited.h"
 #include "runner/system/status_macros.h"
+#include "runner/system/tree.h"
 
 namespace runner {
 namespace {
@@ -93,7 +94,7 @@ class FreshCopy {
   absl::Status Fill(const Paths& given) {
     absl::Status status;
     for (const std::string& path : given) {
-      status.Update(WriteNewFile(top(), path, TextOfFile(absl::StrCat(site_.root, "/", path))));
+      status.Update(WriteNewFile(top(), path, TextOfFile(InTree(site_.root, path))));
     }
     // As at the grader, all files have one date, because `#pragma once` depends on it.
     const auto date = std::filesystem::file_time_type::clock::now();

@@ -23,6 +23,7 @@
 #include "runner/solution/local_build.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/tree.h"
 
 namespace runner {
 namespace {
@@ -120,7 +121,7 @@ std::optional<std::string> OtherCurrentStage(const std::string& stage) {
 
 std::string QuestionsRow(const Site& site, const std::string& stage) {
   const std::string page =
-      ReadTextFile(absl::StrCat(site.root, "/handout/pages/", stage, ".md")).value_or("");
+      ReadTextFile(InTree(site.root, absl::StrCat("handout/pages/", stage, ".md"))).value_or("");
   const bool has_three = absl::StrContains(page, "\n## Three questions");
   if (!has_three && !absl::StrContains(page, "\n## Questions")) return "";
   return absl::StrCat("Check your understanding with the ", has_three ? "three " : "",

@@ -16,6 +16,7 @@
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
 #include "runner/system/tool_path.h"
+#include "runner/system/tree.h"
 
 namespace runner {
 namespace {
@@ -97,7 +98,7 @@ absl::StatusOr<LinesOfFiles> ReadCounters(const std::string& objects) {
 
 absl::StatusOr<std::set<CodeWay>> ReadWays(const CountedSources& sources) {
   std::map<std::string, std::string> own;  // by real path
-  for (const std::string& path : sources.paths) own[RealPathOf(sources.root + "/" + path)] = path;
+  for (const std::string& path : sources.paths) own[RealPathOf(InTree(sources.root, path))] = path;
   std::set<CodeWay> ways;
   const auto add = [&](const std::string& path, const nlohmann::json& lines) {
     if (!own.contains(path)) return;
@@ -132,10 +133,10 @@ std::string LinesText(const LinesOfFiles& lines, const CountedSources& sources) 
   ptrdiff_t have_run = 0;
   std::string blocks;
   for (const std::string& path : sources.paths) {
-    const auto file = lines.find(RealPathOf(absl::StrCat(sources.root, "/", path)));
+    const auto file = lines.find(RealPathOf(InTree(sources.root, path)));
     if (file == lines.end()) continue;
     const std::vector<SourceLine> counted =
-        CountedLinesOf(absl::StrCat(sources.texts, "/", path), file->second);
+        CountedLinesOf(InTree(sources.texts, path), file->second);
     all += counted.size();
     have_run += std::ranges::count(counted, true, &SourceLine::has_run);
     blocks += BlocksText(path, counted);

@@ -14,6 +14,7 @@
 #include "report/text/wrap.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
+#include "runner/system/tree.h"
 
 namespace runner {
 namespace {
@@ -52,7 +53,7 @@ void AddBlocks(const std::string& root, const std::string& path, const SuspectLi
   for (const auto& [number, rarest] : lines) numbers[number] = true;
   int previous = -kLargestGap;
   int in_block = 0;
-  for (const SourceLine& line : CountedLinesOf(absl::StrCat(root, "/", path), numbers)) {
+  for (const SourceLine& line : CountedLinesOf(InTree(root, path), numbers)) {
     const auto [passed, is_branch] = lines.at(line.number);
     if (line.number - previous > kLargestGap || blocks->back().passed != passed) {
       blocks->push_back({.passed = passed});

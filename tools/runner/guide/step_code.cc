@@ -11,6 +11,7 @@
 #include "runner/solution/outline.h"
 #include "runner/solution/tokens.h"
 #include "runner/system/files.h"
+#include "runner/system/tree.h"
 
 namespace runner {
 namespace {
@@ -79,7 +80,7 @@ Texts FilesOfLab(const std::string& root, const std::vector<Lab>& labs,
     const bool is_below = std::ranges::count(top.manifest.builds_on, lab.folder) > 0;
     if (lab.folder != top.folder && !is_below) continue;
     for (const std::string& path : lab.SolutionPaths(root))
-      files[path] = ReadTextFile(root + "/" + path).value_or("");
+      files[path] = ReadTextFile(InTree(root, path)).value_or("");
   }
   return files;
 }

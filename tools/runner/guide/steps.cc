@@ -8,6 +8,7 @@
 #include "labgob/json.h"
 #include "report/text/wrap.h"
 #include "runner/system/files.h"
+#include "runner/system/tree.h"
 
 namespace runner {
 namespace {
@@ -27,7 +28,7 @@ void NormaliseKeys(nlohmann::json* steps) {
 
 absl::StatusOr<std::vector<PageStep>> ReadSteps(const std::string& root, const std::string& stage) {
   const std::string path = absl::StrCat("handout/pages/steps/", stage, ".json");
-  const absl::StatusOr<std::string> text = ReadTextFile(absl::StrCat(root, "/", path));
+  const absl::StatusOr<std::string> text = ReadTextFile(InTree(root, path));
   if (absl::IsNotFound(text.status())) return std::vector<PageStep>();
   if (!text.ok()) return text.status();
   auto json = labgob::ParseJson(*text);

@@ -23,6 +23,7 @@
 #include "runner/solution/remarks.h"
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"
+#include "runner/system/tree.h"
 
 namespace runner {
 namespace {
@@ -233,7 +234,7 @@ class LocalLabBuild {
                          .ties = unlinked.ties,
                          .warnings = WarningsOfPlan()};
     for (const std::string& file : plan_.files) {
-      const bool is_moved = tree_.PlaceOf(file) != request_.work + "/" + file;
+      const bool is_moved = tree_.PlaceOf(file) != InTree(request_.work, file);
       if (!is_moved) record.files.push_back(file);
     }
     RETURN_IF_ERROR(WriteRecord(path, record));

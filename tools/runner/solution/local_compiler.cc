@@ -16,6 +16,7 @@
 #include "runner/system/files.h"
 #include "runner/system/sort.h"
 #include "runner/system/status_macros.h"
+#include "runner/system/tree.h"
 
 namespace runner {
 namespace {
@@ -79,7 +80,7 @@ ObjectCache& LocalCompiler::CacheOf(const std::string& source) {
 }
 
 std::string LocalCompiler::PlaceOf(const std::string& source) const {
-  return texts_.contains(source) ? tree_.PlaceOf(source) : settings_.framework + "/" + source;
+  return texts_.contains(source) ? tree_.PlaceOf(source) : InTree(settings_.framework, source);
 }
 
 const CompiledObject* LocalCompiler::Find(const Part& part) {

@@ -16,6 +16,7 @@
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/status_macros.h"
+#include "runner/system/tree.h"
 
 namespace runner {
 namespace {
@@ -96,11 +97,11 @@ class ReadFiles {
     const std::string place = is_in_tree ? tree_.PlaceOf(name) : name;
     if (is_in_tree && given_.contains(name)) {
       // A student's folder may have a copy of a given header, which the compiler finds first.
-      const bool differs = ReadTextFile(place) != ReadTextFile(framework_ + "/" + name);
+      const bool differs = ReadTextFile(place) != ReadTextFile(InTree(framework_, name));
       if (differs) missing_[kReplaced].push_back(name);
     } else if (const std::optional<std::string> ours = PathInFramework(place);
                ours.has_value() && !is_in_tree) {
-      const bool is_generated = !std::filesystem::exists(framework_ + "/" + *ours);
+      const bool is_generated = !std::filesystem::exists(InTree(framework_, *ours));
       if (!is_generated && !given_.contains(*ours)) missing_[kNotGiven].push_back(*ours);
     } else if (!IsSystemPlace(place) && !IsOfBuild(place)) {
       missing_[is_in_tree ? kUnreachable : kOutside].push_back(name);

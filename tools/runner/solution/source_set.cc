@@ -12,6 +12,7 @@
 #include "absl/strings/str_split.h"
 #include "runner/system/files.h"
 #include "runner/system/tool_path.h"
+#include "runner/system/tree.h"
 
 namespace runner {
 namespace {
@@ -56,7 +57,7 @@ SourceSet SourceSetOf(const std::vector<Lab>& labs, const Lab& lab, bool referen
     const bool is_built = is_below || other.folder == lab.folder;
     const bool is_reference = is_below && reference_below;
     if (is_below && !is_reference) source_set.folders.push_back(other.folder);
-    for (const std::string& name : CxxFilesIn(absl::StrCat(tree, "/", other.folder))) {
+    for (const std::string& name : CxxFilesIn(InTree(tree, other.folder))) {
       const std::string path = absl::StrCat(other.folder, "/", name);
       if (!IsIn(other.manifest.given, name)) {
         if (is_reference) source_set.unseen.push_back(path);
@@ -122,7 +123,7 @@ absl::StatusOr<std::string> ReadSkeleton(const std::string& tree, const std::str
   constexpr int64_t kLargestSkeleton = 16 << 20;
   const size_t slash = path.find('/');
   std::string folder = SkeletonFolder(tree, path.substr(0, slash));
-  if (!std::filesystem::exists(folder)) folder = absl::StrCat(tree, "/", path.substr(0, slash));
+  if (!std::filesystem::exists(folder)) folder = InTree(tree, path.substr(0, slash));
   const auto text = ReadFileBelow(folder, path.substr(slash + 1), kLargestSkeleton);
   if (text.has_value()) return WithoutSolution(*text);
   return absl::InternalError(absl::StrCat("cannot read ", folder, path.substr(slash), "."));

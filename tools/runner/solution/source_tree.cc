@@ -15,6 +15,7 @@
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
+#include "runner/system/tree.h"
 
 namespace runner {
 namespace {
@@ -90,6 +91,13 @@ class Gatherer {
 };
 
 }  // namespace
+
+DiskTree::DiskTree(std::string top, std::map<std::string, std::string> moved)
+    : top_(std::move(top)), moved_(std::move(moved)) {
+  for (const std::string& lab : LabFoldersIn(top_)) {
+    if (RootWith(top_, lab) != top_) moved_.emplace(lab, InTree(top_, lab));
+  }
+}
 
 std::set<std::string> DiskTree::FilesBelow(const std::string& folder) {
   const fs::path place = PlaceOf(folder);

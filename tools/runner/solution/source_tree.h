@@ -36,8 +36,7 @@ class SourceTree {
 class DiskTree : public SourceTree {
  public:
   // `moved` has the places of those labs whose folders lie outside of `top`.
-  explicit DiskTree(std::string top, std::map<std::string, std::string> moved = {})
-      : top_(std::move(top)), moved_(std::move(moved)) {}
+  explicit DiskTree(std::string top, std::map<std::string, std::string> moved = {});
 
   std::set<std::string> FilesBelow(const std::string& folder) override;
   std::optional<std::string> Read(const std::string& path) override;
