@@ -11,10 +11,11 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from handout.cxx import words_of  # noqa: E402
 from handout.labs import ROOT, load_labs  # noqa: E402
+from handout.layout import place_of  # noqa: E402
 
 
 def items_of(stage):
-    page = (ROOT / "handout" / "pages" / f"{stage}.md").read_text()
+    page = place_of(ROOT, f"handout/pages/{stage}.md").read_text()
     section = re.findall(r"(?ms)^## What you may choose\n(.*?)^## ", page)
     return {(stage, title) for title in re.findall(r"(?m)^- \*\*(.*?)\.?\*\*", "".join(section))}
 
