@@ -98,9 +98,6 @@ class Cluster : public BasicCluster {
   int64_t installs() const { return installs_; }
   // True if some server has sent an AppendEntries.
   bool has_sent_heartbeat() const { return has_sent_heartbeat_; }
-  // True if ChangeMembers(), or ReplaceVoters(), has returned an index on some server.
-  bool has_begun_change() const { return has_begun_change_; }
-  bool has_begun_replacement() const { return has_begun_replacement_; }
 
   // --- Faults, besides those of BasicCluster. ---
 
@@ -130,15 +127,6 @@ class Cluster : public BasicCluster {
   std::optional<raft::GetStateReply> GetState(int server);
   // True if GetState() says so.
   bool Leads(int server) { return GetState(server).value_or(raft::GetStateReply{}).is_leader; }
-  // Asks a server to hand its leadership over. True if it says that it has begun to.
-  bool Transfer(int server, int successor);
-  // Asks a server to change the members. The index of the reply is 0 if it has not begun.
-  std::optional<raft::StartReply> ChangeMembers(int server, raft::Change change, int about);
-  std::optional<raft::StartReply> ReplaceVoters(int server, const std::set<int>& voters);
-  // Asks a server to begin a read. True if it has begun.
-  bool StartRead(int server, const std::string& id);
-  // The members in the last entry about them that a server has applied; at first the founders.
-  raft::Members CommittedMembers() const;
   // The number of servers that have applied `index`. Stores the entry's command in `command`; the
   // oracles check that all servers have the same.
   int CountApplied(int64_t index, std::string* command = nullptr) const;
@@ -234,6 +222,8 @@ class Cluster : public BasicCluster {
   void EndPausesAtSnapshots() { pauses_at_snapshots_ = false; }
 
  private:
+  friend class ElectiveCalls;
+
   // A server is spared until this moment, while it has made this number of calls.
   struct Spared {
     sim::Nanos until = 0;
@@ -265,9 +255,6 @@ class Cluster : public BasicCluster {
   // Fails the run because these servers lead. Its picture marks where they began to.
   [[noreturn]] void FailForLeaders(const sim::Rule& rule, const std::vector<int>& leaders,
                                    std::string message, sim::Explanation explanation = {});
-  // Calls "Judge.METHOD" of a server, which may change the members by `step`.
-  std::optional<raft::StartReply> AskForChange(int server, const std::string& method,
-                                               std::string args, ChangeOfMembers step);
   // GetState for the checks that explain a false leader themselves.
   std::optional<raft::GetStateReply> AskState(int server);
   // Gives the command to the connected servers in turn until one accepts it as leader.

@@ -10,6 +10,7 @@
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/support/elective_calls.h"
 #include "tests/raft/support/steady.h"
 
 namespace tests {
@@ -54,7 +55,7 @@ void DelayTimeoutNow(Cluster& cluster, Director& director) {
   const int leader = AwaitCalm(cluster).leader;
   const int successor = cluster.After(leader);
   director.SetRule(HoldTimeoutNow);
-  cluster.Transfer(leader, successor);
+  ElectiveCalls(cluster).Transfer(leader, successor);
   SleepMillis(250);
   const std::optional<Call> late = director.FindHeld(IsTimeoutNow);
   if (!late.has_value()) return;
@@ -72,7 +73,7 @@ LAB_TEST(Raft2E, NothingBehindTimeoutNow, 4, "A leader rejects commands during a
   const Reign reign = AwaitCalm(cluster);
   const int successor = cluster.After(reign.leader);
   director.SetRule(HoldTimeoutNow);
-  cluster.Transfer(reign.leader, successor);
+  ElectiveCalls(cluster).Transfer(reign.leader, successor);
   CheckRejectsCommands(cluster, reign.leader, successor);
   director.Heal();
   DelayTimeoutNow(cluster, director);
@@ -100,7 +101,7 @@ void DeliverInLaterTransfer(Cluster& cluster, Director& director, const Reign& r
   const std::vector<Call> late = cluster.network().Held();
   const int successor = cluster.After(reign.leader);
   director.SetRule(HoldTimeoutNow);
-  if (!cluster.Transfer(reign.leader, successor)) return;
+  if (!ElectiveCalls(cluster).Transfer(reign.leader, successor)) return;
   for (const Call& call : late) cluster.network().Release(call.id);
   CheckRejectsCommands(cluster, reign.leader, successor);
   // TransferToNobody is about a leader that stays, but never gives up a transfer.
@@ -119,7 +120,7 @@ LAB_TEST(Raft2E, OldTimeoutNow, 3, "The messages of earlier transfers change not
   Director director(cluster);
   const int first = AwaitCalm(cluster).leader;
   director.SetRule(HoldTimeoutNow);
-  cluster.Transfer(first, cluster.After(first));
+  ElectiveCalls(cluster).Transfer(first, cluster.After(first));
   Reign reign = AwaitCalm(cluster);
   director.SetRule(
       [](const Call& call) { return IsReply(call, kTimeoutNow) ? Fate::kHold : Fate::kDeliver; });

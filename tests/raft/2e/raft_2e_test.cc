@@ -11,6 +11,7 @@
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/support/elective_calls.h"
 #include "tests/raft/support/faults/swarm.h"
 #include "tests/raft/support/one_server.h"
 #include "tests/raft/support/steady.h"
@@ -190,7 +191,7 @@ void HandOverToHalf(Cluster& cluster, Director& director, int leader) {
     const bool is_apart = call.from == successor && call.to != leader;
     return is_apart ? Fate::kLose : Fate::kDeliver;
   });
-  cluster.Transfer(leader, successor);
+  ElectiveCalls(cluster).Transfer(leader, successor);
   SleepMillis(250);
   cluster.GetState(successor);  // checks a claim to lead, even before the first heartbeat
   director.Heal();

@@ -9,6 +9,7 @@
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
 #include "tests/raft/scenarios.h"
+#include "tests/raft/support/elective_calls.h"
 #include "tests/raft/support/faults/crash_sweep.h"
 #include "tests/raft/support/steady.h"
 
@@ -39,7 +40,9 @@ void BeginEcho(Cluster& cluster, const Director& director, int leader, int serve
 void CheckFollowerRefuses(Cluster& cluster, int follower, int successor) {
   SleepMillis(1000);
   const auto before = cluster.GetState(follower);
-  if (!before.has_value() || before->is_leader || !cluster.Transfer(follower, successor)) return;
+  if (!before.has_value() || before->is_leader ||
+      !ElectiveCalls(cluster).Transfer(follower, successor))
+    return;
   if (cluster.GetState(follower).value_or(*before).is_leader) return;
   cluster.Accuse(
       follower, raft_rules::kOnlyLeaderTransfers,
@@ -58,7 +61,7 @@ void DelayVotes(Cluster& cluster, Director& director, int leader, int successor)
     stands_again |= call.from == successor;
     return Fate::kLose;
   });
-  cluster.Transfer(leader, successor);
+  ElectiveCalls(cluster).Transfer(leader, successor);
   director.TryAwait([&] { return stands_again; }, absl::Seconds(10));
   for (const labrpc::Call& call : cluster.network().Held()) {
     if (IsReply(call, kRequestVoteNow)) director.Deliver(call);
@@ -102,7 +105,7 @@ LAB_TEST(Raft2E, TransferToLaggard, 5, "The successor lacks hundreds of entries"
   }
   cluster.Connect(successor);
   for (int tries = 0; tries < raft_rules::kTransferToLaggard.time() / absl::Seconds(1); ++tries) {
-    cluster.Transfer(reign.leader, successor);
+    ElectiveCalls(cluster).Transfer(reign.leader, successor);
     SleepMillis(1000);
     if (cluster.Leads(successor)) return;
   }
@@ -120,7 +123,7 @@ LAB_TEST(Raft2E, TransferToNobody, 5, "The successor is down, and the leader con
   const Reign reign = AwaitCalm(cluster);
   const int successor = cluster.After(reign.leader);
   cluster.Crash(successor);
-  cluster.Transfer(reign.leader, successor);
+  ElectiveCalls(cluster).Transfer(reign.leader, successor);
   const absl::Time end = sim::Now() + raft_rules::kTransferEnds.time();
   while (true) {
     const auto started = cluster.Start(reign.leader, cluster.NewCommand());
@@ -146,7 +149,7 @@ LAB_TEST(Raft2E, DeposedInTransfer, 1, "A leader is deposed during a transfer, a
   cluster.Disconnect(old);
   cluster.Start(old, cluster.NewCommand());  // its successor lacks this entry
   for (int tries = 0; tries < 100 && cluster.Leads(old); ++tries) {
-    cluster.Transfer(old, cluster.After(old));
+    ElectiveCalls(cluster).Transfer(old, cluster.After(old));
     SleepMillis(50);
   }
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
@@ -163,7 +166,7 @@ LAB_TEST(Raft2E, TransferUnreliable, 5, "Transfers on an unreliable network") {
     for (int server = 0; server < cluster.size(); ++server) {
       const auto started = cluster.Start(server, cluster.NewCommand());
       if (!started.has_value() || !started->is_leader) continue;
-      cluster.Transfer(server, RandomOther(cluster, server));
+      ElectiveCalls(cluster).Transfer(server, RandomOther(cluster, server));
     }
     SleepMillis(100 + static_cast<int64_t>(cluster.chance().Choose(600, "pause")));
   }
@@ -178,7 +181,7 @@ LAB_TEST(Raft2E, CrashSweepTransfer, 6, "Servers crash in the middle of a transf
     sweep.Commit(2);
   };
   const auto scenario = [&] {
-    cluster.Transfer(0, 1);
+    ElectiveCalls(cluster).Transfer(0, 1);
     sweep.Await(absl::Seconds(1), [&] { return cluster.Leads(1); });
     sweep.Commit(1);
   };
@@ -202,7 +205,7 @@ Scenario DeposedBeforeFiberStarts(Cluster& cluster, Scenarios& scenarios, int* l
   const auto before = [&cluster, &scenarios, leader] {
     *leader = scenarios.AwaitLeader();
     HideCampaign(cluster.network(), cluster.After(*leader));
-    cluster.Transfer(*leader, cluster.After(*leader));
+    ElectiveCalls(cluster).Transfer(*leader, cluster.After(*leader));
     const auto takes_command = [&] {
       return cluster.Start(*leader, cluster.NewCommand()).value_or(raft::StartReply{}).is_leader;
     };
@@ -210,7 +213,7 @@ Scenario DeposedBeforeFiberStarts(Cluster& cluster, Scenarios& scenarios, int* l
     SleepMillis(10);
   };
   const auto play = [&cluster, leader] {
-    cluster.Transfer(*leader, cluster.After(*leader, 2));
+    ElectiveCalls(cluster).Transfer(*leader, cluster.After(*leader, 2));
     SleepMillis(50);
   };
   const auto supply = [&cluster](int server) {
@@ -237,7 +240,7 @@ LAB_TEST(Raft2E, Windows, 3, "A message arrives while a lock is released") {
   Scenarios scenarios(cluster, Commands(cluster), /*crashes=*/true);
   const auto transfer = [&](int leader) {
     const int successor = cluster.After(leader);
-    if (!cluster.Transfer(leader, successor)) return;
+    if (!ElectiveCalls(cluster).Transfer(leader, successor)) return;
     const auto started = cluster.Start(leader, cluster.NewCommand());
     if (!started.has_value() || !started->is_leader) return;
     cluster.Fail(raft_rules::kTransferNoCommand,

@@ -13,6 +13,7 @@
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
 #include "tests/raft/support/administrator.h"
+#include "tests/raft/support/elective_calls.h"
 #include "tests/raft/support/faults/crash_sweep.h"
 #include "tests/raft/support/one_server.h"
 #include "tests/raft/support/steady.h"
@@ -25,7 +26,7 @@ using labrpc::Call;
 
 // Asks one server for a change. True if it has begun the change.
 bool Begins(Cluster& cluster, int leader, raft::Change change, int server) {
-  const auto reply = cluster.ChangeMembers(leader, change, server);
+  const auto reply = ElectiveCalls(cluster).ChangeMembers(leader, change, server);
   return reply.has_value() && reply->is_leader && reply->index > 0;
 }
 
@@ -275,7 +276,7 @@ void SweepChange(sim::World& world, bool joins) {
   CrashSweep sweep(cluster);
   const auto change = [&](raft::Change step) {
     const auto is_done = [&] {
-      const raft::Members members = cluster.CommittedMembers();
+      const raft::Members members = ElectiveCalls(cluster).CommittedMembers();
       return step == kAddLearner ? members.learners.contains(3)
                                  : members.voters.contains(3) == (step == kPromote);
     };

@@ -14,6 +14,7 @@
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
 #include "tests/raft/support/administrator.h"
+#include "tests/raft/support/elective_calls.h"
 #include "tests/raft/support/faults/requests.h"
 #include "tests/raft/support/faults/weather.h"
 #include "tests/raft/support/one_server.h"
@@ -177,7 +178,7 @@ struct Nonsense {
 };
 
 void CheckRefuses(Cluster& cluster, int leader, const Nonsense& asked) {
-  const auto reply = cluster.ChangeMembers(leader, asked.change, asked.server);
+  const auto reply = ElectiveCalls(cluster).ChangeMembers(leader, asked.change, asked.server);
   if (!reply.has_value() || reply->index == 0) return;
   cluster.Accuse(
       leader, raft_rules::kSenselessChange,
@@ -198,7 +199,7 @@ void CheckRefusesNonsense(Cluster& cluster, int leader) {
                                 {kRemove, 6, "remove n%d, which is not a member"}}) {
     CheckRefuses(cluster, leader, asked);
   }
-  if (!cluster.Transfer(leader, 3)) return;
+  if (!ElectiveCalls(cluster).Transfer(leader, 3)) return;
   cluster.Fail(raft_rules::kSuccessorVotes,
                absl::StrFormat(
                    "n3 is only a learner, but TransferLeadership(3) on n%d returned true", leader));
@@ -342,7 +343,9 @@ LAB_TEST(Raft2F, Windows, 3, "A message arrives while a lock is released") {
   Cluster cluster(world, {.servers = 4, .steady = true, .founders = std::set{0, 1, 2}});
   SweepChangeTwice(
       cluster, [] {},
-      [&](int leader) { return cluster.ChangeMembers(leader, raft::Change::kAddLearner, 3); });
+      [&](int leader) {
+        return ElectiveCalls(cluster).ChangeMembers(leader, raft::Change::kAddLearner, 3);
+      });
   Administrator(cluster).Add(3);
 }
 

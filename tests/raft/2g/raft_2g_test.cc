@@ -15,6 +15,7 @@
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
 #include "tests/raft/support/administrator.h"
+#include "tests/raft/support/elective_calls.h"
 #include "tests/raft/support/faults/crash_sweep.h"
 #include "tests/raft/support/faults/requests.h"
 #include "tests/raft/support/faults/weather.h"
@@ -116,7 +117,7 @@ LAB_TEST(Raft2G, NotReady, 5, "A learner that is down cannot replace a voter") {
   Administrator administrator(cluster);
   const int leader = administrator.AwaitCalm().leader;
   for (const std::set<int>& voters : {std::set<int>(), std::set{0, 1, 4}}) {
-    const auto reply = cluster.ReplaceVoters(leader, voters);
+    const auto reply = ElectiveCalls(cluster).ReplaceVoters(leader, voters);
     if (!reply.has_value() || reply->index == 0) continue;
     cluster.Fail(
         raft_rules::kSenselessVoters, "the members are {0 1 2}, without learners",
@@ -182,16 +183,19 @@ LAB_TEST(Raft2G, CrashSweep, 7, "Servers crash at each moment of a joint phase")
   const auto before = [&] {
     sweep.Elect();
     sweep.Commit(1);
-    const auto has_learner = [&] { return cluster.CommittedMembers().learners.contains(3); };
+    const auto has_learner = [&] {
+      return ElectiveCalls(cluster).CommittedMembers().learners.contains(3);
+    };
     sweep.Await(absl::Seconds(1),
                 [&] { return administrator.Ask(kAddLearner, 3) || has_learner(); });
     sweep.Await(absl::Seconds(1), has_learner);
   };
   const auto scenario = [&] {
-    const auto is_done = [&] { return cluster.CommittedMembers().voters == voters; };
+    const auto is_done = [&] { return ElectiveCalls(cluster).CommittedMembers().voters == voters; };
     sweep.Await(absl::Seconds(1), [&] { return administrator.AskToReplace(voters) || is_done(); });
-    sweep.Await(absl::Seconds(1),
-                [&] { return is_done() && cluster.CommittedMembers().old_voters.empty(); });
+    sweep.Await(absl::Seconds(1), [&] {
+      return is_done() && ElectiveCalls(cluster).CommittedMembers().old_voters.empty();
+    });
   };
   sweep.RunOnTwo("the leader of a joint phase", "a follower",
                  {.before = before, .scenario = scenario, .most = 12});
@@ -225,8 +229,9 @@ LAB_TEST(Raft2G, Windows, 3, "A message arrives while a lock is released") {
   Administrator administrator(cluster);
   const std::set<int> voters = {2, 3, 4};
   const auto add_learners = [&] { AddLearners(administrator, 3, 5); };
-  SweepChangeTwice(cluster, add_learners,
-                   [&](int leader) { return cluster.ReplaceVoters(leader, voters); });
+  SweepChangeTwice(cluster, add_learners, [&](int leader) {
+    return ElectiveCalls(cluster).ReplaceVoters(leader, voters);
+  });
   add_learners();
   administrator.Replace(voters);
 }

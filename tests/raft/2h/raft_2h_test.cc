@@ -13,6 +13,7 @@
 #include "tests/raft/recovery.h"
 #include "tests/raft/scenarios.h"
 #include "tests/raft/support/administrator.h"
+#include "tests/raft/support/elective_calls.h"
 #include "tests/raft/support/faults/requests.h"
 #include "tests/raft/support/faults/weather.h"
 #include "tests/raft/support/one_server.h"
@@ -193,7 +194,7 @@ void ReadBetweenTwoTerms(Reads& reads, Director& director) {
   const auto is_timeout_now = [](const Call& call) { return IsRequest(call, kTimeoutNow); };
   director.SetRule(
       [=](const Call& call) { return is_timeout_now(call) ? Fate::kHold : Fate::kDeliver; });
-  cluster.Transfer(first, second);
+  ElectiveCalls(cluster).Transfer(first, second);
   if (!soon([&] { return director.FindHeld(is_timeout_now).has_value(); })) return;
   const Call timeout_now = *director.FindHeld(is_timeout_now);
   Write(cluster);
@@ -226,7 +227,7 @@ void ReadBetweenTwoTerms(Reads& reads, Director& director) {
     if (held.from == second && IsRequest(held, kAppendEntries) && !tells_commit(held))
       director.Deliver(held);
   }
-  cluster.Transfer(second, first);
+  ElectiveCalls(cluster).Transfer(second, first);
   SleepMillis(300);
 }
 

@@ -9,14 +9,16 @@
 #include "tests/harness/seed_variants.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/scenarios.h"
+#include "tests/raft/support/elective_calls.h"
 
 namespace tests {
 namespace {
 
 // If the leaders have refused every change of this kind, the work of its stage is missing.
 const sim::Rule& RuleOfLateChange(const Cluster& cluster, bool replaces) {
-  if (replaces && !cluster.has_begun_replacement()) return raft_rules::kBeginsJointPhases;
-  if (!replaces && !cluster.has_begun_change()) return raft_rules::kBeginsChanges;
+  if (replaces && !ElectiveCalls(cluster).has_begun_replacement())
+    return raft_rules::kBeginsJointPhases;
+  if (!replaces && !ElectiveCalls(cluster).has_begun_change()) return raft_rules::kBeginsChanges;
   return raft_rules::kChangeEnds;
 }
 
@@ -73,7 +75,7 @@ void Administrator::Insist(const std::function<bool()>& ask, const std::function
       cluster_.Fail(rule, absl::StrFormat(
                               "the test tried for %s to %s, but the committed members are still %s",
                               raft_rules::kChangeEnds.Shown(), what,
-                              raft::ToString(cluster_.CommittedMembers())));
+                              raft::ToString(ElectiveCalls(cluster_).CommittedMembers())));
     }
     ask();
     has_asked = true;
@@ -103,16 +105,18 @@ raft::StartReply Administrator::Begin(int leader, const Question& question,
 
 raft::StartReply Administrator::BeginAt(int leader, Change change, int server) {
   return Begin(
-      leader, [&](int asked) { return cluster_.ChangeMembers(asked, change, server); },
+      leader,
+      [&](int asked) { return ElectiveCalls(cluster_).ChangeMembers(asked, change, server); },
       [&] { Await(change, server); });
 }
 
 bool Administrator::Ask(Change change, int server) {
-  return AskAnyone([&](int asked) { return cluster_.ChangeMembers(asked, change, server); });
+  return AskAnyone(
+      [&](int asked) { return ElectiveCalls(cluster_).ChangeMembers(asked, change, server); });
 }
 
 bool Administrator::IsDone(Change change, int server) const {
-  const raft::Members members = cluster_.CommittedMembers();
+  const raft::Members members = ElectiveCalls(cluster_).CommittedMembers();
   if (!members.old_voters.empty()) return false;
   const bool is_voter = members.voters.contains(server);
   const bool is_learner = members.learners.contains(server);
@@ -134,7 +138,7 @@ void Administrator::Add(int server) {
 }
 
 void Administrator::RemoveVoter(int voter) {
-  const std::set<int> learners = cluster_.CommittedMembers().learners;
+  const std::set<int> learners = ElectiveCalls(cluster_).CommittedMembers().learners;
   const std::string change = absl::StrFormat("remove n%d", voter);
   Insist([&] { return Ask(Change::kRemove, voter); }, [&] { return !voters().contains(voter); },
          change);
@@ -142,7 +146,7 @@ void Administrator::RemoveVoter(int voter) {
 }
 
 void Administrator::CheckLearners(const std::set<int>& learners, const std::string& change) const {
-  const raft::Members members = cluster_.CommittedMembers();
+  const raft::Members members = ElectiveCalls(cluster_).CommittedMembers();
   if (members.learners == learners) return;
   cluster_.Fail(raft_rules::kOnlyTheChange, absl::StrFormat("the test asked to %s", change),
                 {.advice = absl::StrFormat(
@@ -153,17 +157,17 @@ void Administrator::CheckLearners(const std::set<int>& learners, const std::stri
 // ---- All voters at once. ----
 
 bool Administrator::AskToReplace(const std::set<int>& voters) {
-  return AskAnyone([&](int asked) { return cluster_.ReplaceVoters(asked, voters); });
+  return AskAnyone([&](int asked) { return ElectiveCalls(cluster_).ReplaceVoters(asked, voters); });
 }
 
 bool Administrator::AreAlone(const std::set<int>& voters) const {
-  const raft::Members members = cluster_.CommittedMembers();
+  const raft::Members members = ElectiveCalls(cluster_).CommittedMembers();
   return members.voters == voters && members.old_voters.empty();
 }
 
 raft::StartReply Administrator::BeginReplacingAt(int leader, const std::set<int>& voters) {
   return Begin(
-      leader, [&](int asked) { return cluster_.ReplaceVoters(asked, voters); },
+      leader, [&](int asked) { return ElectiveCalls(cluster_).ReplaceVoters(asked, voters); },
       [&] { Replace(voters); });
 }
 
@@ -183,7 +187,7 @@ void Administrator::AwaitVoters(const std::set<int>& voters) {
       "a joint phase began, and majorities of the old and of the new voters are connected",
       {.advice = absl::StrFormat("But %s later the committed members are %s.",
                                  raft_rules::kJointPhaseEnds.Shown(),
-                                 raft::ToString(cluster_.CommittedMembers())),
+                                 raft::ToString(ElectiveCalls(cluster_).CommittedMembers())),
        .citation = "A leader that finds a joint phase in its log must end it without being asked "
                    "(section 4.3 of the dissertation)."});
 }
@@ -235,7 +239,7 @@ void Administrator::CheckStaysLearner(int server, const std::function<bool()>& a
 
 void Administrator::CheckNoProgress() {
   const int64_t last = cluster_.last_committed();
-  const std::string members = raft::ToString(cluster_.CommittedMembers());
+  const std::string members = raft::ToString(ElectiveCalls(cluster_).CommittedMembers());
   for (int look = 0; look < 4; ++look) {
     for (int server = 0; server < cluster_.size(); ++server) {
       if (cluster_.connected(server)) cluster_.Start(server, cluster_.NewCommand());

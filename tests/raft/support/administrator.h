@@ -14,6 +14,7 @@
 
 #include "raft/members.h"
 #include "tests/raft/cluster.h"
+#include "tests/raft/support/elective_calls.h"
 #include "tests/raft/support/steady.h"
 
 namespace tests {
@@ -26,7 +27,7 @@ class Administrator {
   }
 
   // The voters of the last change that was committed.
-  std::set<int> voters() const { return cluster_.CommittedMembers().voters; }
+  std::set<int> voters() const { return ElectiveCalls(cluster_).CommittedMembers().voters; }
 
   // Waits until one server has led for a second, and all voters have applied a command.
   Reign AwaitCalm();

@@ -320,68 +320,6 @@ std::optional<raft::GetStateReply> Cluster::GetState(int server) {
   return state;
 }
 
-bool Cluster::Transfer(int server, int successor) {
-  sim::Log(sim::Topic::kTest, "ask %s to hand over to %s", NameOf(server), NameOf(successor));
-  messages_.AskedToTransfer(NodeOf(server));
-  diagnosis::Transfer transfer{
-      .successor = NodeOf(successor), .term = (*recent_)[NodeOf(server)].term, .at = world().now()};
-  const auto reply = Ask<raft::TransferReply>(server, "TransferLeadership",
-                                              raft::TransferArgs{.successor = successor});
-  transfer.has_begun = reply.has_value() && reply->has_begun;
-  recent_->Transferred(NodeOf(server), transfer);
-  return transfer.has_begun;
-}
-
-std::optional<raft::StartReply> Cluster::ChangeMembers(int server, raft::Change change, int about) {
-  constexpr const char* kChanges[] = {"add", "promote", "remove"};
-  sim::Log(sim::Topic::kTest, "ask %s to %s %s", NameOf(server),
-           kChanges[static_cast<size_t>(change)], NameOf(about));
-  const auto reply = AskForChange(
-      server, "ChangeMembers", labgob::Encode(raft::ChangeArgs{.change = change, .server = about}),
-      ChangeBy(change, about));
-  if (reply.has_value() && reply->index > 0) has_begun_change_ = true;
-  return reply;
-}
-
-std::optional<raft::StartReply> Cluster::ReplaceVoters(int server, const std::set<int>& voters) {
-  sim::Log(sim::Topic::kTest, "ask %s to replace all voters with {%s}", NameOf(server),
-           absl::StrJoin(voters, " "));
-  const auto reply =
-      AskForChange(server, "ReplaceVoters", labgob::Encode(raft::ReplaceArgs{.voters = voters}),
-                   ReplacementBy(voters));
-  if (reply.has_value() && reply->index > 0) has_begun_replacement_ = true;
-  return reply;
-}
-
-std::optional<raft::StartReply> Cluster::AskForChange(int server, const std::string& method,
-                                                      std::string args, ChangeOfMembers step) {
-  const Moment asked = messages_.Now();
-  messages_.AskedToChange(NodeOf(server), std::move(step));
-  const auto answer = AskAtOnce(server, method, std::move(args));
-  if (!answer.has_value()) return std::nullopt;
-  const auto reply = labgob::Decode<raft::StartReply>(*answer);
-  if (!reply.ok())
-    FailForBytes(server, absl::StrCat("its reply to ", method, "()"), reply.status());
-  const sim::FailureContext context(Context());
-  recent_->Changed(NodeOf(server), *reply, world().now());
-  situations_->Changed(NodeOf(server), *reply);
-  messages_.AnsweredChange(NodeOf(server), *reply, asked);
-  if (reply->is_leader) applies_.Placed(NodeOf(server), reply->index, reply->term, std::nullopt);
-  return *reply;
-}
-
-bool Cluster::StartRead(int server, const std::string& id) {
-  const sim::NodeId node = NodeOf(server);
-  if (!Ask<bool>(server, "StartRead", id).value_or(false)) return false;
-  situations_->BeganRead(node);
-  return true;
-}
-
-raft::Members Cluster::CommittedMembers() const {
-  return applies_.LatestMembers().value_or(raft::Members{
-      .voters = options_.founders.value_or(std::set<int>()), .learners = {}, .old_voters = {}});
-}
-
 void Cluster::CheckElected(int server, int64_t term) {
   const sim::FailureContext context(Context());
   messages_.CheckElected(term, NodeOf(server));

@@ -14,6 +14,7 @@
 #include "tests/oracles/guesses.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/support/elective_calls.h"
 #include "tests/raft/support/faults/load.h"
 #include "tests/raft/support/steady.h"
 
@@ -98,9 +99,10 @@ void Director::GiveUp(std::string_view what) {
 
   AwaitElected(cluster_, {.advice = "All servers are up and connected."});
   if (cluster_.has_commands()) {
-    const int voters = cluster_.has_founders()
-                           ? static_cast<int>(cluster_.CommittedMembers().voters.size())
-                           : cluster_.size();
+    const int voters =
+        cluster_.has_founders()
+            ? static_cast<int>(ElectiveCalls(cluster_).CommittedMembers().voters.size())
+            : cluster_.size();
     cluster_.AwaitAgreement(cluster_.NewCommand(), {.expected = voters, .retry = true});
     // A retry is a second command, which may carry the first one along. A schedule often gives only one.
     cluster_.AwaitAgreement(cluster_.NewCommand(), {.expected = voters, .retry = false});

@@ -11,6 +11,7 @@
 #include "report/known_failure.h"
 #include "tests/oracles/guesses.h"
 #include "tests/oracles/rules.h"
+#include "tests/raft/support/elective_calls.h"
 
 namespace tests {
 
@@ -37,7 +38,7 @@ std::optional<std::string> Reads::Start(int server) {
                        [&] { return absl::StrCat("read ", id, " begins"); });
   reads_[id] = {
       .server = server, .began = MomentNow(world, 0), .applied_before = cluster_.last_committed()};
-  if (!cluster_.StartRead(server, id)) return std::nullopt;
+  if (!ElectiveCalls(cluster_).StartRead(server, id)) return std::nullopt;
   return id;
 }
 

@@ -11,6 +11,7 @@
 #include "labgob/labgob.h"
 #include "tests/harness/plural.h"
 #include "tests/oracles/rules.h"
+#include "tests/raft/support/elective_calls.h"
 
 namespace tests {
 namespace {
@@ -144,7 +145,7 @@ void AwaitElected(Cluster& cluster, const sim::Explanation& why) {
 }
 
 Reign AwaitTransfer(Cluster& cluster, const Reign& reign, int successor) {
-  if (!cluster.Transfer(reign.leader, successor)) {
+  if (!ElectiveCalls(cluster).Transfer(reign.leader, successor)) {
     cluster.Accuse(
         reign.leader, raft_rules::kTransfer,
         absl::StrFormat("n%d leads term %d, but its TransferLeadership(%d) returned false",

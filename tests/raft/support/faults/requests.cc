@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "tests/raft/support/elective_calls.h"
 #include "tests/raft/support/faults/workload.h"
 #include "tests/raft/support/one_server.h"
 
@@ -72,17 +73,19 @@ void Requests::MakeRequestsOf(int server) {
   }
   if (operations_.read && IsDue(2)) operations_.read(server);
   if (operations_.changes && IsDue(change_rarity_)) AskForChange(server);
-  if (operations_.transfers && IsDue(5 + transfer_rarity_)) cluster_.Transfer(server, AnyServer());
+  if (operations_.transfers && IsDue(5 + transfer_rarity_))
+    ElectiveCalls(cluster_).Transfer(server, AnyServer());
 }
 
 void Requests::AskForChange(int server) {
   if (operations_.replacements && IsDue(2)) {
     const std::set<int> voters = DrawVoters();
-    if (voters.size() != 1 || MayUseOneServer()) cluster_.ReplaceVoters(server, voters);
+    if (voters.size() != 1 || MayUseOneServer())
+      ElectiveCalls(cluster_).ReplaceVoters(server, voters);
     return;
   }
   const int about = AnyServer();
-  const raft::Members members = cluster_.CommittedMembers();
+  const raft::Members members = ElectiveCalls(cluster_).CommittedMembers();
   raft::Change change = members.voters.contains(about)     ? kRemove
                         : members.learners.contains(about) ? kPromote
                                                            : kAddLearner;
@@ -90,11 +93,11 @@ void Requests::AskForChange(int server) {
   // The leader may be one removal ahead of the members that the test has seen.
   const bool may_leave_one_voter = change == kRemove && members.voters.size() <= 3;
   if (may_leave_one_voter && !MayUseOneServer()) return;
-  cluster_.ChangeMembers(server, change, about);
+  ElectiveCalls(cluster_).ChangeMembers(server, change, about);
 }
 
 std::set<int> Requests::DrawVoters() {
-  raft::Members members = cluster_.CommittedMembers();
+  raft::Members members = ElectiveCalls(cluster_).CommittedMembers();
   members.voters.merge(members.learners);
   std::set<int> voters;
   for (const int member : members.voters) {
