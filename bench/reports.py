@@ -22,7 +22,7 @@ def first_failure(lab: Lab, first_stage: str, seeds: int) -> str | None:
     for stage in lab.stages[lab.stages.index(first_stage):]:
         # The tool is started directly, because ./lab may follow a failure with a build for AddressSanitizer.
         command = [str(lab.root / "build/release/runner/raftlab"), "test", stage, "--coverage", "--seeds", str(seeds)]
-        done = subprocess.run(["env", f"RAFTLAB_LABS={lab.folder}", *command], capture_output=True, text=True)
+        done = subprocess.run(["env", f'RAFTLAB_REQUEST={{"labs": ["{lab.folder}"]}}', *command], capture_output=True, text=True)
         if done.returncode == 1:
             return done.stdout
         done.check_returncode()

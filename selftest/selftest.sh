@@ -36,7 +36,7 @@ while (($# > 0)); do
 done
 
 build=${RAFTLAB_BUILD:?the build folder}
-unset RAFTLAB_ROOT RAFTLAB_BUILD RAFTLAB_LABS  # checks choose their own trees
+unset RAFTLAB_ROOT RAFTLAB_BUILD RAFTLAB_REQUEST  # checks choose their own trees
 cd "$here/.." || exit 3
 
 if [[ $chosen == --changed ]]; then

@@ -26,7 +26,7 @@ class ChoicesTest(unittest.TestCase):
 
     def tool(self, *words, code=0):
         done = subprocess.run([TOOL, *words], cwd=self.work, capture_output=True, text=True, check=False,
-                              env=os.environ | {"RAFTLAB_LABS": "kvserver\nkvraft"})
+                              env=os.environ | {"RAFTLAB_REQUEST": '{"labs": ["kvserver", "kvraft"]}'})
         self.assertEqual(done.returncode, code, done.stdout[-2000:] + done.stderr)
         return done.stdout + done.stderr
 

@@ -71,7 +71,7 @@ class FaultCase(unittest.TestCase):
         cls.log.write_text("")
         return subprocess.run([TOOL, *words], cwd=cls.work, stdin=subprocess.DEVNULL, stdout=stdout, umask=0o002,
                               stderr=subprocess.PIPE, text=True, check=False,
-                              env=os.environ | {"RAFTLAB_LABS": "kvserver"} | ({} if fails_at is None else faults))
+                              env=os.environ | {"RAFTLAB_REQUEST": '{"labs": ["kvserver"]}'} | ({} if fails_at is None else faults))
 
     def restore(self, state):
         shutil.rmtree(self.work)
@@ -144,7 +144,7 @@ class Everyday(FaultCase):
         with open(self.work / "grades/.lock", "w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             with subprocess.Popen([TOOL, "export", "all", "grades"], cwd=self.work, stderr=subprocess.PIPE, text=True,
-                                  env=os.environ | {"RAFTLAB_LABS": "kvserver"}) as command:
+                                  env=os.environ | {"RAFTLAB_REQUEST": '{"labs": ["kvserver"]}'}) as command:
                 said = command.stderr.readline()
                 command.kill()
         self.assertIn("another command is using grades", said)

@@ -25,7 +25,7 @@ class LogTest(unittest.TestCase):
         self.grades = self.top / "grades"
 
     def tool(self, *words, code=0):
-        done = subprocess.run([TOOL, *words], cwd=self.top, env=os.environ | {"RAFTLAB_LABS": "kvserver", "TZ": "UTC"},
+        done = subprocess.run([TOOL, *words], cwd=self.top, env=os.environ | {"RAFTLAB_REQUEST": '{"labs": ["kvserver"]}', "TZ": "UTC"},
                               stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done.stdout + done.stderr

@@ -9,7 +9,7 @@ set -uo pipefail
 . "$(dirname "$0")/../checks.sh"
 chmod 755 "$work" && mkdir -p "$work/class/ada" && cp -r "$2/raft" "$work/class/ada/"
 # Only this lab is built, and the deadlines also name a stage of another one.
-export RAFTLAB_LABS=raft
+export RAFTLAB_REQUEST='{"labs": ["raft"]}'
 mkdir "$work/grades" && printf '%s\n' what,submission,value '2A,,2099-10-01 23:59' '3A,,2099-11-01 23:59' >"$work/grades/deadlines.csv"
 
 exits 0 "$1" grade "$work/class" --stages 2A --seeds 1 --out "$work/grades"

@@ -22,7 +22,7 @@ class SafeOutputs(unittest.TestCase):
 
     def tool(self, words, code=0, **environment):
         done = subprocess.run([TOOL, *words.split()], cwd=self.work, umask=0o022, capture_output=True, text=True,
-                              env=os.environ | {"RAFTLAB_LABS": "kvserver\nraft"} | environment, check=False)
+                              env=os.environ | {"RAFTLAB_REQUEST": '{"labs": ["kvserver", "raft"]}'} | environment, check=False)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done.stderr
 

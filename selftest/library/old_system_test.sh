@@ -53,7 +53,7 @@ fi
 
 build=${2:?a build}
 work=$(mktemp -d) && trap 'rm -rf "$work"' EXIT
-export RAFTLAB_ROOT=$root RAFTLAB_BUILD=$build RAFTLAB_LABS=raft
+export RAFTLAB_ROOT=$root RAFTLAB_BUILD=$build RAFTLAB_REQUEST='{"labs": ["raft"]}'
 if [[ $1 == student ]]; then
   action=as_student
   cp "$(command -v micromamba)" "$work/"

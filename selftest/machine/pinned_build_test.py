@@ -34,7 +34,7 @@ hook after_compiler
 ! grep -q broken "$2/tests/raft_tests"
 """
 TOOL = SCRIPT + """hook during_run
-echo "$RAFTLAB_CODE_raft" >digest
+echo "$RAFTLAB_REQUEST" | sed -E 's/.*"raft": "([0-9]*)".*/\\1/' >digest
 cd "$RAFTLAB_BUILD" && eval "cat ${SHOWN:-tests/raft_tests raft/libraft_server.so}"
 """
 CHANGED = "your files have changed since the build (raft/raft.cc)"

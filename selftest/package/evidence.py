@@ -44,7 +44,7 @@ class EvidenceInFolder(InstalledCase):
 
         # The checkout's own Raft must stay correct, so its runner borrows the programs of the bare folder.
         # Their path has a symbolic link, which must not cost the source lines. It has other code to quote.
-        in_checkout = ["env", f"RAFTLAB_ROOT={ROOT}", f"RAFTLAB_BUILD={bare}/build/release", "RAFTLAB_LABS=raft",
+        in_checkout = ["env", f"RAFTLAB_ROOT={ROOT}", f"RAFTLAB_BUILD={bare}/build/release", 'RAFTLAB_REQUEST={"labs": ["raft"]}',
                        f"{BUILD}/runner/raftlab"]
         for place, launcher in ((guided, ["raftlab"]), (bare, ["raftlab"]), (ROOT, in_checkout)):
             command = [*launcher, "test", *RUN]

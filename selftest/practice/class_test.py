@@ -23,7 +23,7 @@ STAFF = Path(os.environ["RAFTLAB_BUILD"]) / "grading/raftlab_staff"
 
 def grade(folder, out, *words):
     subprocess.run([STAFF, "grade", folder, "--stages", "2A", "--seeds", "1", "--out", out, *words],
-                   env=os.environ | {"RAFTLAB_LABS": "raft"}, capture_output=True, check=False)
+                   env=os.environ | {"RAFTLAB_REQUEST": '{"labs": ["raft"]}'}, capture_output=True, check=False)
     with open(out / "grades.csv", encoding="utf-8-sig") as table:
         return list(csv.DictReader(table))
 

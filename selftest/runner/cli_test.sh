@@ -119,7 +119,7 @@ mistakes = json.load(sys.stdin, object_hook=lambda it: it | {"sections": []} if 
 print(json.dumps(mistakes, separators=(",", ":")))' <"$work/root/build/mistakes.json" >"$work/emptied"
 mv "$work/emptied" "$work/root/build/mistakes.json"
 grep -q '"kind":"detail"' "$work/root/build/mistakes.json" && fail "the stored reports were not removed"
-RAFTLAB_LABS=raft FAKE_RULES='*:*:hang' expect 0 'wanted 1, got 2' report 2  # repeats the run
+RAFTLAB_REQUEST='{"labs": ["raft"]}' FAKE_RULES='*:*:hang' expect 0 'wanted 1, got 2' report 2  # repeats the run
 expect 2 'there is no mistake 3; the last test found 2 mistakes' report 3
 expect 2 'there is no mistake x' report x
 FAKE_RULES='' expect 0 '1 passed' test Backup

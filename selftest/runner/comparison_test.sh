@@ -5,7 +5,7 @@
 # ROOT has a server of lab 1 that ignores empty values. PROGRAM tests it, and has its counters in OBJECTS.
 set -euo pipefail
 tool=$1
-export RAFTLAB_ROOT=$2 RAFTLAB_LABS=kvserver RAFTLAB_BUILD
+export RAFTLAB_ROOT=$2 RAFTLAB_REQUEST='{"labs": ["kvserver"]}' RAFTLAB_BUILD
 RAFTLAB_BUILD=$(mktemp -d)
 trap 'rm -r "$RAFTLAB_BUILD"' EXIT
 mkdir -p "$RAFTLAB_BUILD/tests" "$RAFTLAB_BUILD/kvserver"

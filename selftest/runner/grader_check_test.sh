@@ -11,7 +11,7 @@ tool=$1 build=$2 habits=$3 here=$(cd "$(dirname "$0")" && pwd)
 mkdir -p "$work/root/build" "$work/root/tests"
 ln -s "$here/../../kvserver" "$work/root/"
 ln -s "$here/../../tests/kvserver" "$work/root/tests/"
-export RAFTLAB_ROOT=$work/root RAFTLAB_BUILD=$work/build RAFTLAB_LABS=kvserver
+export RAFTLAB_ROOT=$work/root RAFTLAB_BUILD=$work/build RAFTLAB_REQUEST='{"labs": ["kvserver"]}'
 differs='Your servers run differently in the grader'
 
 # use FOLDER: the next commands have the test program and the servers of this build folder.
@@ -47,10 +47,10 @@ says_first "$differs"
 says_in_words "\"openat\" at $(place_of 'the refused call')"
 says 'Just before, a server asked'
 says '1A: 0.0 of 100.0'
-RAFTLAB_GRADER_CHECK=after exits 1 "$tool" test 1A --seeds 1
+RAFTLAB_REQUEST='{"labs": ["kvserver"], "grader_check": "after"}' exits 1 "$tool" test 1A --seeds 1
 says '1A: 100.0 of 100.0'
 says "$differs"
-RAFTLAB_GRADER_CHECK=never exits 0 "$tool" test 1A --seeds 1
+RAFTLAB_REQUEST='{"labs": ["kvserver"], "grader_check": "never"}' exits 0 "$tool" test 1A --seeds 1
 
 rm "$work/build/tests/kvserver_judge"
 exits 0 "$tool" test 1A --seeds 1

@@ -15,7 +15,9 @@ touch "$root/MANIFEST.sha256"
 printf '%s\n' test,virtual_seconds,rpcs,bytes Raft2B.Backup,1,2000,1 Raft2B.Count,1,50,1 >"$root/tests/raft/costs.csv"
 echo '[{"title": "the log", "text": [], "passes": ["Step2B.Appends", "Raft2B.BasicAgree"]},
        {"title": "repairs", "text": ["Repair the logs."], "passes": ["Raft2B.Rejoin"], "reaches": ["old"], "keeps": []}]' >"$steps/2B.json"
-export RAFTLAB_ROOT=$root RAFTLAB_BUILD=$work/build RAFTLAB_GRADER_CHECK=never NO_COLOR=1 FAKE_RULES=''
+export RAFTLAB_ROOT=$root RAFTLAB_BUILD=$work/build RAFTLAB_REQUEST='{"grader_check": "never"}' NO_COLOR=1 FAKE_RULES=''
+# with_code DIGEST COMMAND...: the launcher has found this digest of the student's code.
+with_code() { RAFTLAB_REQUEST="{\"grader_check\": \"never\", \"code\": {\"raft\": \"$1\"}}" "${@:2}"; }
 export FAKE_LIST='{"name":"Step2B.Appends","stage":"step","title":"","points":0,"hidden":false,"program":""}
 {"name":"Mine.X","stage":"own","title":"","points":0,"hidden":false,"program":""}'
 
@@ -56,23 +58,23 @@ FAKE_RULES='*:*:crash' expect 1 'Step2B.Appends crashes' test 2B
 echo 'int Raft::Start() { return 1; }' >"$root/raft/raft.cc"
 expect 1 'Step2B.Appends fails with seed' test 2B
 # A student who has already written the step's stubs needs no task.
-RAFTLAB_CODE_raft=1 expect 1 'Step2B.Appends fails with seed' test 2B
+with_code 1 expect 1 'Step2B.Appends fails with seed' test 2B
 omits 'your task'
 cp "$testdata/lab.json" "$root/raft/"
 cp "$work/old_table" "$steps/2B.json"
 
 # A step without stubs shows its task from the arrival to the first edit, even if its check crashes.
 FAKE_RULES='Raft2B.Rejoin:*:crash'
-for _ in first again; do RAFTLAB_CODE_raft=2 expect 1 'Next: write step 2' test 2B; done
-RAFTLAB_CODE_raft=3 expect 1 'Raft2B.Rejoin crashes' test 2B
-FAKE_RULES='*:*:safety' RAFTLAB_CODE_raft=4 expect 1 'Step2B.Appends fails with seed' test 2B # back at step 1
+for _ in first again; do with_code 2 expect 1 'Next: write step 2' test 2B; done
+with_code 3 expect 1 'Raft2B.Rejoin crashes' test 2B
+FAKE_RULES='*:*:safety' with_code 4 expect 1 'Step2B.Appends fails with seed' test 2B # back at step 1
 printf '\xff junk' >"$root/build/arrival-2B"
-RAFTLAB_CODE_raft=5 expect 1 'Next: write step 2' test 2B
+with_code 5 expect 1 'Next: write step 2' test 2B
 # If a stage's first test already gets past a step, the student may have begun the next one, too.
 echo '0 skeleton' >"$root/build/arrival-2B"
-RAFTLAB_CODE_raft=6 expect 1 'your task is this' test 2B
+with_code 6 expect 1 'your task is this' test 2B
 says 'Raft2B.Rejoin crashes'
-RAFTLAB_CODE_raft=6 expect 1 'Raft2B.Rejoin crashes' test 2B
+with_code 6 expect 1 'Raft2B.Rejoin crashes' test 2B
 omits 'your task'
 
 # A finished step is praised once. If it fails again, the student keeps their place, and learns what has changed.
@@ -82,24 +84,24 @@ write() { echo "int kLimit = $1; int Raft::Start() { return $2; } void Raft::Rep
 forget
 write 1 1 ''
 FAKE_RULES='Raft2B.Rejoin:*:safety'
-RAFTLAB_CODE_raft=7 expect 1 'Well done: step 1 (the log) passes.' test 2B
-RAFTLAB_CODE_raft=7 expect 1 '2B, step 2 of 2' test 2B
+with_code 7 expect 1 'Well done: step 1 (the log) passes.' test 2B
+with_code 7 expect 1 '2B, step 2 of 2' test 2B
 omits 'Well done'
 write 2 '1 /* as before */' 'Truncate();'
 for _ in first again; do
-  FAKE_RULES='*:*:safety' RAFTLAB_CODE_raft=8 expect 1 '2B, step 2 of 2 (repairs): step 1 passed before' test 2B
+  FAKE_RULES='*:*:safety' with_code 8 expect 1 '2B, step 2 of 2 (repairs): step 1 passed before' test 2B
   says 'Changed since then: Raft::Repair(), raft/raft.cc.'
   says 'Step 1 (the log): Step2B.Appends fails'
   grep -q '"number":2' "$last" || fail "the stored step has gone back"
 done
 # Release 0.22.0 stored only the step.
 rm "$root/build/passed-2B.json"
-FAKE_RULES='*:*:safety' RAFTLAB_CODE_raft=8 expect 1 'step 1 passed before' test 2B
+FAKE_RULES='*:*:safety' with_code 8 expect 1 'step 1 passed before' test 2B
 omits 'Changed since'
-FAKE_RULES='' RAFTLAB_CODE_raft=8 expect 0 '2B: 100.0' test 2B
-RAFTLAB_CODE_raft=9 expect 1 '2B, after the last step: step 2 passed before' test 2B
+FAKE_RULES='' with_code 8 expect 0 '2B: 100.0' test 2B
+with_code 9 expect 1 '2B, after the last step: step 2 passed before' test 2B
 printf '\xff junk' >"$root/build/passed-2B.json"
-RAFTLAB_CODE_raft=9 expect 1 '2B, step 2 of 2 (repairs): ' test 2B
+with_code 9 expect 1 '2B, step 2 of 2 (repairs): ' test 2B
 
 # In a stage's first test, a step whose code is as at the start gets only its task.
 sed -i 's/"reaches"/"changes": ["Raft::Repair"], "section": "Repairs", &/' "$steps/2B.json"
@@ -109,11 +111,11 @@ begin_stage() {
   echo '[{"path": "raft/raft.cc", "text": "int Raft::Start() { return 0; } void Raft::Repair() {}"}]' >"$root/build/start-2B.json"
 }
 begin_stage
-RAFTLAB_CODE_raft=10 expect 1 'Raft2B.Rejoin fails with seed' test 2B
+with_code 10 expect 1 'Raft2B.Rejoin fails with seed' test 2B
 begin_stage
 write 1 1 ''
 for _ in first again; do
-  RAFTLAB_CODE_raft=11 expect 1 'Explained in "Repairs": ./lab read 2B' test 2B
+  with_code 11 expect 1 'Explained in "Repairs": ./lab read 2B' test 2B
   omits 'fails with seed'
 done
 
@@ -210,8 +212,8 @@ says 'checked without Raft2D.Gone'
 # If the very first check fails, an earlier stage may be unfinished.
 FAKE_RULES='Raft2D.SnapshotInit:*:safety;Raft2B.Rejoin:*:safety' expect 1 'Step 2 of 2B fails too' test 2D
 # Unless that check has passed before: then the changes are the better lead.
-FAKE_RULES='' RAFTLAB_CODE_raft=12 expect 0 '2D: 100.0' test 2D
-FAKE_RULES='Raft2D.SnapshotInit:*:safety;Raft2B.Rejoin:*:safety' RAFTLAB_CODE_raft=13 expect 1 'passed before' test 2D
+FAKE_RULES='' with_code 12 expect 0 '2D: 100.0' test 2D
+FAKE_RULES='Raft2D.SnapshotInit:*:safety;Raft2B.Rejoin:*:safety' with_code 13 expect 1 'passed before' test 2D
 omits 'fails too'
 echo '[{"title": 3}]' >"$steps/2D.json"
 expect 2 'steps/2D.json' test 2D

@@ -55,7 +55,7 @@ class SolutionCase(InstalledCase):
             self.run_in(place / "git", *GIT, *words)
 
     def grade(self, place, grades):
-        said = self.run_in(self.work, "env", "RAFTLAB_LABS=kvserver", BUILD / "grading/raftlab_staff", "grade", place,
+        said = self.run_in(self.work, "env", 'RAFTLAB_REQUEST={"labs": ["kvserver"]}', BUILD / "grading/raftlab_staff", "grade", place,
                            "--stages", "1A", "--seeds", "1..1", "--out", grades)
         return said, {row["submission"]: row for row in csv.DictReader((grades / "grades.csv").read_text().splitlines())}
 

@@ -56,7 +56,8 @@ cat >"build/$2/runner/raftlab" <<'TOOL'
 #!/bin/bash
 echo "the tool runs: $* (${RAFTLAB_BUILD##*/})"
 echo "$RAFTLAB_PYTHON $CMAKE_BUILD_PARALLEL_LEVEL $RAFTLAB_JOBS" >"$WORK/decisions"
-[[ $* != "test suspect"* ]] || { echo "raft_tests $2 --seed 7" >"$RAFTLAB_BUILD/suspect"; exit 1; }
+[[ $* != "test suspect"* ]] ||
+  { reply=${RAFTLAB_REQUEST#*'"reply": "'}; echo "{\"suspect\": [\"raft_tests\", \"$2\", \"--seed\", \"7\"]}" >"${reply%%\"*}"; exit 1; }
 TOOL
 mkdir "build/$2/tests" && cat >"build/$2/tests/raft_tests" <<'TEST'
 #!/bin/bash

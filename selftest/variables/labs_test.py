@@ -38,7 +38,7 @@ class LabsTest(unittest.TestCase):
         return self.output(*program_of(BUILD, LABS, test), "--replay", test, "--seed", "1", *words)
 
     def tool(self, *words, code=0):
-        return self.output("env", "RAFTLAB_LABS=raft", BUILD / "runner/raftlab", "replay", *words, code=code)
+        return self.output("env", 'RAFTLAB_REQUEST={"labs": ["raft"]}', BUILD / "runner/raftlab", "replay", *words, code=code)
 
     def test_each_root_has_changes_with_lines(self):
         for test, roots in ROOTS.items():

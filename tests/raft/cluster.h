@@ -255,6 +255,7 @@ class Cluster : public BasicCluster {
   // Fails the run because these servers lead. Its picture marks where they began to.
   [[noreturn]] void FailForLeaders(const sim::Rule& rule, const std::vector<int>& leaders,
                                    std::string message, sim::Explanation explanation = {});
+  raft::Members LatestMembers() const;  // see ElectiveCalls::CommittedMembers()
   // GetState for the checks that explain a false leader themselves.
   std::optional<raft::GetStateReply> AskState(int server);
   // Gives the command to the connected servers in turn until one accepts it as leader.

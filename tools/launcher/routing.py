@@ -23,6 +23,7 @@ from tools.launcher.packages import provide_packages
 from tools.launcher.processes import python_module
 from tools.launcher.progress import keep_progress
 from tools.launcher.pinned_build import PinnedBuild
+from tools.launcher.request import add_fields
 from tools.launcher.table import DEVELOPER, Command, Table, read_table
 from tools.launcher.updates import complete_update
 from tools.launcher.workspace import RELEASE, Kind, Workspace
@@ -131,7 +132,7 @@ def _run(workspace: Workspace, line: CommandLine) -> int:
     provide_packages(workspace, command)
     environment.export(workspace, environment.decide(workspace, command))
     if command.name == "test" and sys.stdout.isatty():
-        os.environ["RAFTLAB_WARNINGS_LATER"] = "1"  # the last screen mentions those of the compiler
+        add_fields(shows_warnings_later=True)
     if command.targets and not command.only_lists_tests:
         environment.check_needs_of_a_run()
         environment.note_random_addresses()
@@ -176,7 +177,8 @@ def _provide_program(workspace: Workspace, line: CommandLine, labs: list[str], p
         scenarios.offer_copies(labs, lambda: pinned.enter_context(private_folder(workspace.root)))
     else:
         build, program = workspace.provide(targets, path)
-    os.environ.update(RAFTLAB_ROOT=str(workspace.root), RAFTLAB_BUILD=str(build), RAFTLAB_LABS="\n".join(labs))
+    os.environ.update(RAFTLAB_ROOT=str(workspace.root), RAFTLAB_BUILD=str(build))
+    add_fields(labs=labs)
     if command.prints_replays and workspace.preset != RELEASE:
         os.environ["RAFTLAB_REPLAY_PRESET"] = workspace.preset
     if program is not None:

@@ -2,13 +2,13 @@
 """`./lab test` and `./lab submit`: the tool does the work, but may need further builds before or after it."""
 
 import os
-from pathlib import Path
 
 from handout.usage_error import FAILED, say
 from tools.launcher.build import BuildFailed
 from tools.launcher.call import Call
 from tools.launcher.own_code import digest_of_code
 from tools.launcher.processes import run_in_foreground
+from tools.launcher.request import add_fields, run_with_reply
 from tools.launcher.scenarios import twin_of
 from tools.launcher.pinned_build import PinnedBuild
 from tools.launcher.workspace import RELEASE
@@ -18,18 +18,12 @@ _WITHOUT_LOG = ("--from", "1e9")  # no run lasts so long, so a replay prints onl
 
 
 def run_tests(call: Call) -> int:
-    for lab in call.labs:  # for `status`
-        os.environ[f"RAFTLAB_CODE_{lab}"] = call.pinned.digests.get(lab) or digest_of_code(call.workspace, lab)
+    add_fields(code={lab: call.pinned.digests.get(lab) or digest_of_code(call.workspace, lab) for lab in call.labs})
     if call.workspace.preset != RELEASE:
         return call.finish_with_program()
-    # A run may show signs of a memory error, such as an impossible value. The tool then writes the test program
-    # and its options for that run into this file.
-    suspect = Path(os.environ["RAFTLAB_BUILD"], "suspect")
-    if suspect.exists():
-        suspect.unlink()
-    code = run_in_foreground(call.program)
-    if code == FAILED and suspect.exists():
-        _look_for_memory_error(call, suspect.read_text().split())
+    code, reply = run_with_reply(call.program)
+    if code == FAILED and "suspect" in reply:
+        _look_for_memory_error(call, reply["suspect"])
     return code
 
 
@@ -41,7 +35,7 @@ def submit(call: Call) -> int:
     stages = line.value("STAGE").upper().split("+")
     tell_of_graders_raft(call.workspace, stages)
     labs = [lab.folder for lab in call.workspace.labs if set(stages) & set(lab.stages)]
-    os.environ["RAFTLAB_LABS"] = "\n".join(labs)
+    add_fields(labs=labs)
     call = call._replace(line=line, labs=labs, program=[*call.program[:2], *line.words])
     if "--no-tests" in line.values or _provide_both_ways(call):
         return call.finish_with_program()

@@ -14,6 +14,7 @@ from tools.launcher.hint import show_task_before_build
 from tools.launcher.keys import Keys
 from tools.launcher.needed_labs import read_reached_steps, read_last_runs, stage_named
 from tools.launcher.own_code import Versions, read_code, read_own_tests
+from tools.launcher.request import with_fields
 from tools.launcher.workspace import Workspace
 
 _PAUSE = 0.2  # seconds between two checks of the files
@@ -77,8 +78,8 @@ class Watch:
 
     def _run(self, words: list[str], is_quiet: bool = False) -> int:
         workspace = self._workspace
-        settings = {"RAFTLAB_FOLDER": str(self._work), "LAB_PRESET": workspace.chosen_preset, "RAFTLAB_WATCHING": "1",
-                    "RAFTLAB_GRADER_CHECK": "never" if is_quiet else "after"}  # no result waits for that check
+        settings = {"RAFTLAB_FOLDER": str(self._work), "LAB_PRESET": workspace.chosen_preset,
+                    **with_fields(is_watching=True, grader_check="never" if is_quiet else "after")}
         with subprocess.Popen(["bash", workspace.framework / "lab", *words], start_new_session=True,
                               stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL if is_quiet else None,
                               env=os.environ | settings) as test:

@@ -15,6 +15,7 @@ from typing import Any
 from handout.files import read_text
 from handout.labs import Lab
 from handout.usage_error import UsageError, run_with_progress
+from tools.launcher.request import with_fields
 from tools.launcher.stale_builds import compiler_of_package
 from tools.practice.recording import Recording
 
@@ -62,7 +63,8 @@ class Programs:
         self.lab = lab
         self.build = build_of(lab.root)
         self._staff = self.build / "grading/raftlab_staff"
-        self._environment = os.environ | {"RAFTLAB_ROOT": str(lab.root), "RAFTLAB_BUILD": str(self.build), "RAFTLAB_LABS": lab.folder}
+        self._environment = os.environ | {"RAFTLAB_ROOT": str(lab.root), "RAFTLAB_BUILD": str(self.build),
+                                          **with_fields(labs=[lab.folder])}
 
     def make(self, *kinds: str) -> None:
         """Builds the lab's programs of these kinds, such as "judge". The lock is that of ./lab."""

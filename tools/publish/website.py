@@ -23,6 +23,7 @@ from handout.site.leaks import secrets_in  # noqa: E402
 from handout.site.pages import Site, site_of_course, site_of_project, site_of_stage  # noqa: E402
 from handout.site.pictures import add_pictures  # noqa: E402
 from tools.launcher.command_line import CommandLine, read_own  # noqa: E402
+from tools.launcher.request import add_fields
 from tools.launcher.workspace import Kind, Workspace, open_tree  # noqa: E402
 from tools.practice.pages import pages_of  # noqa: E402
 from tools.practice.programs import build_of  # noqa: E402
@@ -80,7 +81,8 @@ def build_labs_of(site: Site, workspace: Workspace) -> Path:
     kinds = ["tests", "server", *([] if workspace.kind is Kind.SOURCE else ["tests_loaded"])]
     targets = [f"{lab}_{kind}" for lab in labs for kind in kinds]
     build = workspace.provide(["raftlab_staff", *targets]).build
-    os.environ.update(RAFTLAB_ROOT=str(ROOT), RAFTLAB_BUILD=str(build), RAFTLAB_LABS="\n".join(labs))
+    os.environ.update(RAFTLAB_ROOT=str(ROOT), RAFTLAB_BUILD=str(build))
+    add_fields(labs=labs)
     return build
 
 

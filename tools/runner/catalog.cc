@@ -17,6 +17,7 @@
 #include "runner/names.h"
 #include "runner/own_tests.h"
 #include "runner/system/files.h"
+#include "runner/system/launcher.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
@@ -73,7 +74,7 @@ void TakeStepChecks(const std::vector<Stage>& stages, std::vector<Test>* tests,
 Site Site::Find() {
   return {.root = FromEnvironment("RAFTLAB_ROOT", RAFTLAB_SOURCE_DIR),
           .build = FromEnvironment("RAFTLAB_BUILD", RAFTLAB_BINARY_DIR),
-          .labs = absl::StrSplit(FromEnvironment("RAFTLAB_LABS", ""), '\n', absl::SkipEmpty())};
+          .labs = RequestOfLauncher().labs};
 }
 
 bool Site::IsStudents() const { return access((root + "/MANIFEST.sha256").c_str(), F_OK) == 0; }

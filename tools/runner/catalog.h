@@ -24,7 +24,7 @@ namespace runner {
 struct Site {
   std::string root;
   std::string build;
-  // The folders of the labs that the launcher has built, from RAFTLAB_LABS. Empty means all labs.
+  // The folders of the labs that the launcher has built. Empty means all labs.
   std::set<std::string> labs;
 
   static Site Find();

@@ -49,7 +49,7 @@ class Grader:
         self._top = top
         self._gradings = 0
         self._saved = itertools.count()
-        self._environment = os.environ | self._make_toolchain() | {"RAFTLAB_LABS": "kvserver", "TZ": "UTC"}
+        self._environment = os.environ | self._make_toolchain() | {"RAFTLAB_REQUEST": '{"labs": ["kvserver"]}', "TZ": "UTC"}
         # Adopts the children of a killed command, so that they are gone before the next command.
         ctypes.CDLL(None).prctl(_PR_SET_CHILD_SUBREAPER, ctypes.c_ulong(1))
 

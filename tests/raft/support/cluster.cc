@@ -320,6 +320,11 @@ std::optional<raft::GetStateReply> Cluster::GetState(int server) {
   return state;
 }
 
+raft::Members Cluster::LatestMembers() const {
+  return applies_.LatestMembers().value_or(raft::Members{
+      .voters = options_.founders.value_or(std::set<int>()), .learners = {}, .old_voters = {}});
+}
+
 void Cluster::CheckElected(int server, int64_t term) {
   const sim::FailureContext context(Context());
   messages_.CheckElected(term, NodeOf(server));

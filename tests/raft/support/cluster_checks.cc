@@ -261,7 +261,7 @@ void Cluster::FailAgreement(const std::string& command, const Agreement& agreeme
                                  ? "No connected server accepted it."
                                  : absl::StrCat("Start() returned index ", indices.back(), "."));
   if (options_.founders.has_value()) {
-    failure.explanation.Advise("The committed members are " + raft::ToString(CommittedMembers()) +
+    failure.explanation.Advise("The committed members are " + raft::ToString(LatestMembers()) +
                                ".");
   }
   if (!indices.empty() && !have.empty() && std::ranges::count(indices, IndexOf(command)) == 0) {

@@ -94,7 +94,7 @@ diagnosis::FailureState Cluster::FailureStateNow() const {
       .steady = options_.steady,
       .is_reliable = network().reliable(),
       .has_service = options_.service_config.has_value(),
-      .members = options_.founders.has_value() ? std::optional(CommittedMembers()) : std::nullopt,
+      .members = options_.founders.has_value() ? std::optional(LatestMembers()) : std::nullopt,
       .runs = [this](sim::NodeId node) { return world().up(node) && !paused(node - NodeOf(0)); },
       .link = [this](sim::NodeId from, sim::NodeId to) { return network().LinkUp(from, to); },
   };

@@ -74,11 +74,4 @@ bool ElectiveCalls::StartRead(int server, const std::string& id) {
   return true;
 }
 
-raft::Members ElectiveCalls::CommittedMembers() const {
-  return cluster_.applies_.LatestMembers().value_or(
-      raft::Members{.voters = cluster_.options_.founders.value_or(std::set<int>()),
-                    .learners = {},
-                    .old_voters = {}});
-}
-
 }  // namespace tests

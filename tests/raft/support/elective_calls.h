@@ -29,7 +29,7 @@ class ElectiveCalls {
   bool StartRead(int server, const std::string& id);
 
   // The members in the last entry about them that a server has applied; at first the founders.
-  raft::Members CommittedMembers() const;
+  raft::Members CommittedMembers() const { return cluster_.LatestMembers(); }
   // True if ChangeMembers(), or ReplaceVoters(), has returned an index on some server.
   bool has_begun_change() const { return cluster_.has_begun_change_; }
   bool has_begun_replacement() const { return cluster_.has_begun_replacement_; }

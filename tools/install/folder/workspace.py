@@ -26,6 +26,7 @@ from tools.launcher.locks import TYPED
 from tools.launcher.needed_labs import labs_of_own_suite
 from tools.launcher.packages import leave_conda
 from tools.launcher.processes import run_in_foreground
+from tools.launcher.request import add_fields
 from tools.launcher.table import DEVELOPER, LEARNER, STAFF, STUDENT
 from tools.launcher.workspace import RELEASE, Kind, Workspace
 
@@ -108,14 +109,13 @@ def _enter(workspace: Workspace, line: CommandLine) -> tuple[Workspace, CommandL
 
 def _leave_notes_for_test(record: Record, course: Published | None, labs: list[Lab]) -> None:
     """`test` needs them for the commands that it suggests (tools/runner/commands/test_output.cc)."""
-    os.environ["RAFTLAB_CURRENT_STAGE"] = record.stage
+    add_fields(current_stage=record.stage)
     if course is None:
-        os.environ["RAFTLAB_AFTER_STAGE"] = advice_after(record)
+        add_fields(after_stage=advice_after(record))
         return
     from tools.install.folder.course_view import note_on_lacking_tests
 
-    if note := note_on_lacking_tests(course, record, labs):
-        os.environ["RAFTLAB_LACKING_TESTS"] = note
+    add_fields(lacking_tests=note_on_lacking_tests(course, record, labs))
 
 
 def _with_defaults(line: CommandLine, folder: Path, record: Record, labs: list[Lab]) -> CommandLine:

@@ -25,6 +25,7 @@
 #include "runner/results/report_text.h"
 #include "runner/results/screen.h"
 #include "runner/results/terminal.h"
+#include "runner/system/launcher.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
 
@@ -59,10 +60,8 @@ std::vector<Stage> WholeStages(const Catalog& catalog, const Campaign& campaign)
 
 enum class CheckTime { kNever, kBeforeResults, kAfterResults };
 
-// `./lab watch` sets the variable, because its results must not wait for the checks.
 CheckTime TimeOfChecks(const CampaignOptions& options) {
-  const char* const variable = std::getenv("RAFTLAB_GRADER_CHECK");
-  const std::string_view wish = variable != nullptr ? variable : "";
+  const std::string& wish = RequestOfLauncher().grader_check;
   if (options.coverage || wish == "never") return CheckTime::kNever;
   return wish == "after" ? CheckTime::kAfterResults : CheckTime::kBeforeResults;
 }
@@ -134,7 +133,7 @@ class TestPass {
     if (check_.differs()) return std::nullopt;
 
     const Run* const shown = outcome_.shown();
-    if (NeedsSanitizer(outcome_.results, shown)) RequestSanitizer(outcome_.results, *shown, site_);
+    if (NeedsSanitizer(outcome_.results, shown)) RequestSanitizer(outcome_.results, *shown);
     RETURN_IF_ERROR(files.Write(outcome_.results, catalog_.stages, nullptr));
     if (options_.coverage) {
       const absl::Status printed = PrintCoverage(site_, catalog_, campaign_, outcome_.results);

@@ -22,6 +22,7 @@
 #include "runner/results/terminal.h"
 #include "runner/solution/local_build.h"
 #include "runner/system/files.h"
+#include "runner/system/launcher.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/tree.h"
 
@@ -114,8 +115,8 @@ bool LearnsAlone(const Site& site, const Catalog& catalog) {
 
 // Returns the current stage of a student's folder, unless it is this one.
 std::optional<std::string> OtherCurrentStage(const std::string& stage) {
-  const char* const current = std::getenv("RAFTLAB_CURRENT_STAGE");
-  if (current == nullptr || current == stage) return std::nullopt;
+  const std::string& current = RequestOfLauncher().current_stage;
+  if (current.empty() || current == stage) return std::nullopt;
   return current;
 }
 
@@ -136,13 +137,13 @@ std::string AfterStageRow(const Site& site, const Catalog& catalog, const std::s
   if (const auto current = OtherCurrentStage(stage))
     return absl::StrCat("Next: `./lab test` goes on with your current stage, ", *current, ".\n");
   // The launcher knows the stages that a student's folder has not received yet.
-  const char* const advice = std::getenv("RAFTLAB_AFTER_STAGE");
-  return advice == nullptr ? "" : absl::StrCat(advice, "\n");
+  const std::string& advice = RequestOfLauncher().after_stage;
+  return advice.empty() ? "" : absl::StrCat(advice, "\n");
 }
 
 std::string AllPassText(const Site& site, const Catalog& catalog, const std::string& stage) {
   // The launcher compares the folder's tests with its course (tools/install/folder/course_view.py).
-  if (const char* const lacking = std::getenv("RAFTLAB_LACKING_TESTS")) {
+  if (const std::string& lacking = RequestOfLauncher().lacking_tests; !lacking.empty()) {
     return absl::StrCat("\n", lacking, "\n");
   }
   return absl::StrCat("\nAll tests pass. Congratulations on stage ", stage, "!\n",
@@ -274,7 +275,7 @@ std::string TestOutput::RetestRows() const {
   const bool is_unwritten = is_step && !outcome.advice.needs_story;
   const std::string task =
       is_unwritten ? absl::StrCat("write step ", position->number) : "fix this";
-  const std::string retest = std::getenv("RAFTLAB_WATCHING") != nullptr
+  const std::string retest = RequestOfLauncher().is_watching
                                  ? " and save"
                                  : absl::StrCat(", then run ", lab, " test ", name,
                                                 cause.first().isolated ? " --isolated" : "",

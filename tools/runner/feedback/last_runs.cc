@@ -11,6 +11,7 @@
 #include "labgob/json.h"
 #include "runner/seeds.h"
 #include "runner/system/files.h"
+#include "runner/system/launcher.h"
 #include "runner/system/output_file.h"
 
 namespace runner {
@@ -117,8 +118,8 @@ void WriteLastRuns(const Site& site, const LastRuns& runs) {
 }
 
 std::string DigestOfCode(const Lab& lab) {
-  const char* const digest = std::getenv(absl::StrCat("RAFTLAB_CODE_", lab.folder).c_str());
-  return digest == nullptr ? "" : digest;
+  const auto& digests = RequestOfLauncher().code;
+  return digests.contains(lab.folder) ? digests.at(lab.folder) : "";
 }
 
 std::string RecordOfOutputs(const Site& site) { return ProgressFolder(site) + "/generated-files"; }

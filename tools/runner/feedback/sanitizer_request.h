@@ -13,8 +13,8 @@ namespace runner {
 // do not count, because their sanitizer report would push this run's report off the screen.
 bool NeedsSanitizer(const Results& results, const Run* reported);
 
-// Writes the run's test program and options into the launcher's file.
-void RequestSanitizer(const Results& results, const Run& reported, const Site& site);
+// Replies to the launcher with the run's test program and options.
+void RequestSanitizer(const Results& results, const Run& reported);
 
 }  // namespace runner
 

@@ -22,6 +22,7 @@
 #include "runner/solution/records.h"
 #include "runner/solution/remarks.h"
 #include "runner/system/files.h"
+#include "runner/system/launcher.h"
 #include "runner/system/status_macros.h"
 #include "runner/system/tree.h"
 
@@ -189,7 +190,7 @@ class LocalLabBuild {
     settings.on_step = PrintStep;
     settings.on_output = PrintNow;
     // The launcher sets this for a test in a terminal, whose last screen mentions the warnings.
-    settings.shows_warnings = std::getenv("RAFTLAB_WARNINGS_LATER") == nullptr;
+    settings.shows_warnings = !RequestOfLauncher().shows_warnings_later;
     compiler_ = std::make_unique<LocalCompiler>(std::move(settings), input_.texts, tree_);
     RETURN_IF_ERROR(MakePlan());
     if (!plan_.ok()) PrintProblem();
