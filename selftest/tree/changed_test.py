@@ -139,7 +139,7 @@ class ChoiceTest(unittest.TestCase):
         return choice
 
     def test_a_page_needs_no_test_program(self):
-        self.expect("docs/deadlines.md", ["manual_pages", "handout", "term_test"], ["sim_test", "Raft2A.ReElection"])
+        self.expect("docs/deadlines.md", ["manual_pages", "handout", "gradebook_test"], ["sim_test", "Raft2A.ReElection"])
 
     def test_the_build_knows_the_users_of_a_source(self):
         self.expect("tests/kvraft/kv_3a_directed_test.cc", ["kvraft_isolated", "skeletons"], ["raft_isolated", "serve"])

@@ -23,7 +23,7 @@ namespace {
 using sim::ReportSection;
 using sim::variables::Incident;
 using sim::variables::Inspection;
-using sim::variables::Mark;
+using sim::variables::SelectedEvent;
 
 // The variables that some rules are about.
 struct Concern {
@@ -80,17 +80,17 @@ bool IsLineProvenWrong(const WrongWrite& wrong, const Binding& bound) {
 }
 
 // The wrong write comes first.
-std::vector<Mark> MarksOf(const WrongWrite& wrong, const Binding& bound,
-                          const sim::variables::Stream& stream) {
-  std::vector<Mark> marks;
+std::vector<SelectedEvent> MarksOf(const WrongWrite& wrong, const Binding& bound,
+                                   const sim::variables::Stream& stream) {
+  std::vector<SelectedEvent> marks;
   if (wrong.write != nullptr) {
-    marks.push_back(Mark::Of(*wrong.write));
+    marks.push_back(SelectedEvent::Of(*wrong.write));
     marks.back().is_decisive = IsLineProvenWrong(wrong, bound);
   }
   if (wrong.kind == WrongWrite::Kind::kRestart) {
     for (const Write* const write : wrong.where.event->writes) {
       if (write->is_initial && std::ranges::count(wrong.paths, write->path) > 0)
-        marks.push_back(Mark::Of(*write));
+        marks.push_back(SelectedEvent::Of(*write));
     }
   }
   for (const sim::variables::Event* const event : stream.events) {
@@ -181,7 +181,7 @@ class EvidenceChooser {
   // The time of the accused server's last output that the failure is about. No later write has caused it.
   sim::Nanos TimeOfSymptom() const {
     sim::Nanos time = sim::kNever;
-    for (const sim::LastMessage& traced : incident_.traced_outputs) {
+    for (const sim::TracedOutput& traced : incident_.traced_outputs) {
       if (traced.node == incident_.accused) time = traced.at;
     }
     return time;
@@ -201,7 +201,8 @@ class EvidenceChooser {
 
   // Each index of a log depends on where its snapshot ends, whereas the last append is rarely wrong.
   void AddLastSnapshot(const sim::variables::Stream& stream) {
-    const std::optional<Mark> save = LastNewSnapshot(stream, incident_.accused, TimeOfSymptom());
+    const std::optional<SelectedEvent> save =
+        LastNewSnapshot(stream, incident_.accused, TimeOfSymptom());
     const Write* const base = LastWriteTo(bound_.base, stream);
     const bool is_saved = save && (base == nullptr || base->moment.at <= save->action->at);
     if (!is_saved && base == nullptr) return;
@@ -209,7 +210,7 @@ class EvidenceChooser {
     for (const Write* const write : event.writes) {
       const bool is_of_snapshot = write->path == bound_.base || write->path == bound_.base_term;
       if (is_of_snapshot || (write->path == bound_.log && write->removed > 0))
-        result_.origins.push_back(Mark::Of(*write));
+        result_.origins.push_back(SelectedEvent::Of(*write));
     }
     if (is_saved) return result_.origins.push_back(*save);
     for (const sim::variables::Action& action : event.actions) {
@@ -226,7 +227,7 @@ class EvidenceChooser {
       for (const Path path : {bound_.term, bound_.vote, bound_.role, bound_.log}) {
         if (path.empty() || bound_.VariableAt(path) != variable) continue;
         if (const Write* const write = LastWriteTo(path, stream))
-          result_.origins.push_back(Mark::Of(*write));
+          result_.origins.push_back(SelectedEvent::Of(*write));
       }
     }
   }

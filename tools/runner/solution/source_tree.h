@@ -47,7 +47,7 @@ class DiskTree : public SourceTree {
 
  private:
   const std::string top_;
-  const std::map<std::string, std::string> moved_;
+  std::map<std::string, std::string> moved_;
 };
 
 struct LabFolder {
