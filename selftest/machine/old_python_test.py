@@ -60,7 +60,7 @@ class OldPythonTest(unittest.TestCase):
             script = (ROOT / "lab").read_text().replace("/usr/bin/python3", "/no/python3")
             (tree / "lab").write_text(script.replace("python3.{11..20}", ""))
             variables = os.environ | {"PATH": f"{work}/old/bin:{os.environ['PATH']}", "LAB_NO_INSTALL": "1"}
-            for words, code, says in (("--help", 0, "For students:"), ("start --help", 0, "--skeleton"),
+            for words, code, says in (("--help", 0, "Everyday commands"), ("start --help", 0, "--skeleton"),
                                       ("read 2A", 0, "2A.html"), ("completion -- te", 0, "test"),
                                       ("doctor", 3, "Raftlab needs 3.11"), ("test 2A", 3, "needs Python 3.11")):
                 done = subprocess.run(["./lab", *words.split()], cwd=tree, env=variables, text=True, check=False,

@@ -13,7 +13,7 @@ from unittest import mock
 
 from handout.labs import ROOT
 from tools.launcher.help_text import help_of, overview_of
-from tools.launcher.table import Command, read_table
+from tools.launcher.table import AUDIENCES, LEARNER, STAFF, STUDENT, Command, read_table
 
 BUILD = Path(os.environ["RAFTLAB_BUILD"])
 COMMANDS = read_table(ROOT).commands
@@ -83,13 +83,29 @@ class OptionsTest(unittest.TestCase):
         table = read_table(ROOT)
         for launcher in ("./lab", "raftlab"):
             lines = overview_of(table, launcher).splitlines()
-            self.assertLessEqual(len(lines), 47)
+            self.assertLessEqual(len(lines), 48)
             self.assertCountEqual([line.split()[1] for line in lines if line.startswith(" ")],
                                   {command.name.split()[0] for command in table.documented()})
             for command in table.documented():
                 text = " ".join(help_of(command, launcher).split())
                 for words, effect in command.examples.items():
                     self.assertIn(" ".join([launcher, command.name, *words.split(), effect]), text)
+
+    @mock.patch.dict(os.environ, COLUMNS="80")
+    def test_the_overview_begins_with_the_everyday_commands_that_the_reader_has(self) -> None:
+        in_folder = ["start", "read", "test", "watch", "hint", "replay", "submit", "next"]
+        self.assertEqual(read_table(ROOT).overview["everyday"].split(), in_folder)
+        readers = {"a handout": ([STUDENT], in_folder[1:-1], 2), "a folder": ([LEARNER, STUDENT], in_folder, 2),
+                   "the staff": ([LEARNER, STUDENT, STAFF], in_folder, 3), "a clone": (list(AUDIENCES), in_folder, 4)}
+        for reader, (audiences, everyday, count) in readers.items():
+            with self.subTest(reader):
+                text = overview_of(read_table(ROOT).only_for(audiences), "./lab")
+                sections = re.findall(r"^(\S.*):\n((?:  .*\n)+)", text, re.MULTILINE)
+                self.assertEqual(len(sections), count)
+                (heading, first), (_, second) = sections[:2]
+                self.assertEqual(heading, "Everyday commands for students")
+                self.assertEqual([line.split()[1] for line in first.splitlines()], everyday)
+                self.assertIn("./lab doctor", second)
 
     def test_replay_passes_on_only_options_that_the_test_programs_read(self) -> None:
         sources = [ROOT / "tools/runner/commands/subcommands.cc", ROOT / "grading/commands/course_option.h",

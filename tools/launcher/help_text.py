@@ -9,20 +9,31 @@ from collections.abc import Iterable
 from tools.launcher.table import DEVELOPER, LEARNER, STAFF, STUDENT, Command, Table
 
 _NARROWEST, _WIDEST = 60, 110
-_HEADINGS = {"For students:": (LEARNER, STUDENT), "For instructors and graders:": (STAFF,),
+_EVERYDAY = "Everyday commands for students:"
+_HEADINGS = {"Other commands for students:": (LEARNER, STUDENT), "For instructors and graders:": (STAFF,),
              "For Raftlab's developers:": (DEVELOPER,)}
 
 
 def overview_of(table: Table, launcher: str) -> str:
     """`launcher` is the name that the user types: "./lab" or "raftlab"."""
     listing = ""
-    for heading, audiences in _HEADINGS.items():
-        rows = [(f"{launcher} {command.name}", command.summary) for audience in audiences
-                for command in table.documented() if command.audience == audience and command.summary]
+    for heading, commands in _sections_of(table).items():
+        rows = [(f"{launcher} {command.name}", command.summary) for command in commands]
         if rows:
             listing += f"{heading}\n{_two_columns(rows, indent=15 + len(launcher))}"
     usage = _prose(table.overview["tree" if launcher == "./lab" else "package"])
     return "\n".join([usage + listing, _prose(table.overview["end"], launcher)])
+
+
+def _sections_of(table: Table) -> dict[str, list[Command]]:
+    """A workspace may lack an everyday command: a handout has no `start`."""
+    listed = {command.name: command for command in table.documented() if command.summary}
+    everyday = table.overview["everyday"].split()
+    others = [command for name, command in listed.items() if name not in everyday]
+    sections = {_EVERYDAY: [listed[name] for name in everyday if name in listed]}
+    for heading, audiences in _HEADINGS.items():
+        sections[heading] = [command for audience in audiences for command in others if command.audience == audience]
+    return sections
 
 
 def help_of(command: Command, launcher: str) -> str:

@@ -146,7 +146,7 @@ class Command(NamedTuple):
 
 class Table(NamedTuple):
     commands: dict[str, Command]
-    overview: Mapping[str, str]  # the texts around the list of commands
+    overview: Mapping[str, str]  # the texts around the list of commands, and the names that lead it
 
     def find(self, words: Sequence[str]) -> Command | None:
         """Returns the row for the words of a command line."""
