@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""From the words of a command line to the program that does the work. No command's name appears here."""
+"""From the words of a command line to the program that does the work. The table of commands chooses the steps."""
 
 from __future__ import annotations
 
