@@ -9,6 +9,8 @@ from pathlib import Path
 from tools.launcher.table import DEVELOPER, FRAMEWORK, Argument, Command, read_table
 
 _SHORT = 4  # words; such a meaning is not worth a link
+# These pages explain each option of their command, so its section only names them.
+_OWN_PAGES = {"serve": "[Real servers](../handout/pages/serve.md)"}
 _Text = tuple[str, str]  # an argument as the help shows it, and its meaning
 
 
@@ -31,17 +33,18 @@ def _shared_options(commands: list[Command]) -> list[_Text]:
 
 
 def _section(command: Command, shared: Collection[_Text]) -> str:
-    parts = [_paragraph(text) for text in command.about.strip().split("\n\n")]
+    """Has only the first paragraph of the help, because the others repeat the manual's pages or point to them."""
+    parts = [_plain(command.about.strip().split("\n\n")[0]) + "\n"]
     arguments = [it for it in command.arguments if it.meaning]
     if command.arguments_of:
+        parts.append(f"Takes the arguments of [{command.arguments_of}](#{command.arguments_of}).\n")
+    elif command.name in _OWN_PAGES:
         names = ", ".join(f"`{it.name}`" for it in arguments)
-        parts.append(f"As for [{command.arguments_of}](#{command.arguments_of}): {names}.\n")
+        parts.append(f"{_OWN_PAGES[command.name]} explains {names}.\n")
     else:
         parts.append(_list_of(_text_of(it) for it in arguments if _text_of(it) not in shared))
         if names := ", ".join(f"`{it.name}`" for it in arguments if _text_of(it) in shared):
             parts.append(f"[Shared](#shared-options): {names}.\n")
-    if command.notes:
-        parts.append(f"`./lab {command.name} --help` has further notes.\n")
     return "\n".join(filter(None, parts))
 
 
@@ -51,15 +54,6 @@ def _text_of(argument: Argument) -> _Text:
 
 def _list_of(texts: Iterable[_Text]) -> str:
     return "".join(f"- `{shown}`: {_plain(meaning)}\n" for shown, meaning in texts)
-
-
-def _paragraph(text: str) -> str:
-    """Indented lines are commands or columns, so they keep their layout."""
-    lines = text.split("\n")
-    prose = [line for line in lines if not line.startswith(" ")]
-    indented = [line.strip() for line in lines if line.startswith(" ")]
-    blocks = [_plain(" ".join(prose)) + "\n"] if prose else []
-    return "\n".join(blocks + (["\n".join(["```text", *indented, "```\n"])] if indented else []))
 
 
 def _plain(text: str) -> str:
