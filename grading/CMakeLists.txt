@@ -67,5 +67,5 @@ list(FILTER sources EXCLUDE REGEX "(main|lend_command)[.]cc$")
 raftlab_library(grading SOURCES ${sources} DEPS gradebook known_bugs)
 set(shared ../tools/runner/commands)
 raftlab_program(raftlab_staff "commands/main.cc;commands/lend_command.cc;${shared}/subcommands.cc;${shared}/tool.cc" grading command_line)
-raftlab_program(raftlab_reference "commands/reference_main.cc;commands/course_site.cc;${shared}/tool.cc" campaign command_line)
+raftlab_program(raftlab_reference "commands/reference_main.cc;course_site.cc;${shared}/tool.cc" campaign command_line)
 add_dependencies(raftlab_reference sim)  # the tests need it anyway, and it keeps all cores busy meanwhile

@@ -13,7 +13,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "grading/commands/commands.h"
+#include "grading/commands.h"
 #include "grading/gradebook/store/store.h"
 
 namespace grading {

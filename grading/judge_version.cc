@@ -70,7 +70,7 @@ absl::StatusOr<std::string> JudgeVersion(const Site& site, const std::string& pr
     }
     parts += judges;
   }
-  parts += ReadTextFile(SeedPlanPath(site.root, FolderOf(program))).value_or("");
+  parts += ReadTextFile(SeedPlanPath(site.root, runner::FolderOf(program))).value_or("");
   std::vector<std::string> paths = GivenFiles(source_set, site.root);
   paths.insert(paths.end(), source_set.unseen.begin(), source_set.unseen.end());
   for (const std::string& path : OpaqueFiles(source_set, site.root)) {

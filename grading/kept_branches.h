@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "grading/commands/commands.h"
+#include "grading/commands.h"
 #include "grading/submissions/submissions.h"
 
 namespace grading {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "grading/commands/commands.h"
+#include "grading/commands.h"
 #include "grading/grade_one.h"
 
 namespace grading {

@@ -4,7 +4,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "grading/commands/course_site.h"
+#include "grading/course_site.h"
 #include "grading/submissions/source_text.h"
 #include "labgob/json.h"
 #include "runner/system/process.h"

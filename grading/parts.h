@@ -15,7 +15,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "grading/commands/commands.h"
+#include "grading/commands.h"
 #include "grading/grade_one.h"
 #include "grading/submissions/submissions.h"
 

@@ -15,7 +15,7 @@
 #include "grading/stage_runs.h"
 #include "grading/students/owners.h"
 #include "grading/tables/folders.h"
-#include "runner/commands/submit_note.h"
+#include "runner/documents/submit_note.h"
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "grading/commands/course_site.h"
+#include "grading/course_site.h"
 #include "grading/gradebook/store/store.h"
 #include "grading/reports/gradebook.h"
 #include "labgob/json.h"

@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-#include "grading/commands/course_site.h"
+#include "grading/course_site.h"
 #include "runner/commands/tool.h"
 
 namespace grading {

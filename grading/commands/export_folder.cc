@@ -6,8 +6,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "grading/commands/course_site.h"
 #include "grading/commands/output_checks.h"
+#include "grading/course_site.h"
 #include "grading/gradebook/semester.h"
 #include "grading/gradebook/store/stored_exports.h"
 #include "grading/migrations/old_store.h"

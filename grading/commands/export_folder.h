@@ -8,7 +8,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "grading/commands/commands.h"
+#include "grading/commands.h"
 #include "grading/gradebook/semester.h"
 #include "grading/reports/exports/columns.h"
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "grading/commands/commands.h"
+#include "grading/commands.h"
 #include "grading/gradebook/marks/mark_sheets.h"
 #include "grading/gradebook/semester.h"
 

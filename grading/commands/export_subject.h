@@ -9,7 +9,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
-#include "grading/commands/commands.h"
+#include "grading/commands.h"
 #include "grading/reports/gradebook_cells.h"
 
 namespace grading {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "grading/commands/commands.h"
+#include "grading/commands.h"
 #include "grading/gradebook/store/store.h"
 
 namespace grading {

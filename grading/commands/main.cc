@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "grading/commands/commands.h"
+#include "grading/commands.h"
 #include "grading/commands/course_option.h"
 #include "grading/commands/lend_command.h"
 #include "grading/stage_build.h"

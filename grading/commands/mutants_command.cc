@@ -9,7 +9,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
-#include "grading/commands/commands.h"
+#include "grading/commands.h"
 #include "grading/judge_version.h"
 #include "grading/known_bugs/generated_zoo.h"
 #include "grading/known_bugs/header.h"
@@ -126,7 +126,8 @@ absl::Status MakeRun(const MutantsOptions& options, const Site& site, ZooRun* ru
   run->plan.rates = options.rates;
   if (options.rates) *how = "for their kill rates";
   for (const Test& test : tests) {
-    if (run->tests_digests.contains(FolderOf(test.program))) run->plan.tests.push_back(test);
+    if (run->tests_digests.contains(runner::FolderOf(test.program)))
+      run->plan.tests.push_back(test);
   }
   run->labs = catalog.labs;
   run->site = site;

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "grading/commands/commands.h"
+#include "grading/commands.h"
 
 namespace grading {
 

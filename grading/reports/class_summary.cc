@@ -21,7 +21,7 @@ std::vector<std::pair<std::string, int>> ClassSummary::Rows() const {
           {"graded", graded},
           {"nothing handed in", absent},
           {"submissions without a student", static_cast<int>(strangers.size())},
-          {"grades that need review", looks}};
+          {"grades that need review", reviews}};
 }
 
 ClassSummary SummaryOfClass(const ClassGrades& grades) {

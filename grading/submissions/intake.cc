@@ -18,8 +18,8 @@
 #include "grading/submissions/plain_files.h"
 #include "grading/submissions/selection.h"
 #include "grading/submissions/source_text.h"
-#include "runner/commands/submit_note.h"
 #include "runner/documents/document_pictures.h"
+#include "runner/documents/submit_note.h"
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"
 

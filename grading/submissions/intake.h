@@ -14,8 +14,8 @@
 #include "absl/status/statusor.h"
 #include "grading/model/grade.h"
 #include "grading/submissions/submissions.h"
-#include "runner/commands/submit_note.h"
 #include "runner/documents/documents.h"
+#include "runner/documents/submit_note.h"
 #include "runner/system/sandbox.h"
 
 namespace grading {

@@ -18,7 +18,7 @@
 #include "grading/submissions/plain_files.h"
 #include "grading/submissions/source_text.h"
 #include "grading/tables/text.h"
-#include "runner/commands/submit_note.h"
+#include "runner/documents/submit_note.h"
 #include "runner/labs.h"
 #include "runner/system/sort.h"
 

@@ -21,7 +21,7 @@
 #include "grading/submissions/entries/entries.h"
 #include "grading/submissions/entries/entry_tree.h"
 #include "grading/submissions/intake.h"
-#include "runner/commands/submit_note.h"
+#include "runner/documents/submit_note.h"
 
 namespace grading {
 

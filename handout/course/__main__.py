@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""The part of the staff's tool that reads a course. grading/commands/course_site.cc starts it. Exit codes are those of ./lab."""
+"""The part of the staff's tool that reads a course. grading/course_site.cc starts it. Exit codes are those of ./lab."""
 
 import argparse
 import sys

@@ -13,7 +13,7 @@ from handout.course.settings import FILE
 from handout.files import bytes_of, plain_text, write_whole
 from handout.usage_error import UsageError
 
-LINK = "course-link.json"  # grading/commands/course_site.cc looks for it
+LINK = "course-link.json"  # grading/course_site.cc looks for it
 _SCHEMA = "raftlab-course-link-1"
 
 

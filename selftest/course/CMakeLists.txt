@@ -3,7 +3,7 @@ set(python ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR} RAFTLAB=${to
     HANDOUT_WORK=${PROJECT_BINARY_DIR}/handout-test LAB_NO_PRACTICE=1 python3 -B)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 raftlab_check(course_folder ABOUT handout/course handout/pages ${graded_tests} COMMAND ${python} ${here}/folder_test.py)
-raftlab_check(shared_facts ABOUT handout/course handout/assignments.py tools/launcher/environment.py grading/commands/commands.h
+raftlab_check(shared_facts ABOUT handout/course handout/assignments.py tools/launcher/environment.py grading/commands.h
               tests/harness/seeds.h tests/harness/registry.h tools/runner/results
               COMMAND ${python} ${here}/shared_facts_test.py)
 raftlab_check(course_published ABOUT handout/course handout/pages docs/syllabus.md tests/raft tools/publish

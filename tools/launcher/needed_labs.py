@@ -92,7 +92,7 @@ def of_service(workspace: Workspace, line: CommandLine) -> list[str]:
 
 
 def read_last_runs(root: Path) -> dict[str, Any]:
-    """tools/runner/feedback/last_runs.h explains the file. Without a readable one, nothing has run yet."""
+    """tools/runner/guide/last_runs.h explains the file. Without a readable one, nothing has run yet."""
     path = progress_folder(root) / "last.json"
     last: dict[str, Any] | None = _read_optional(path, _LAST_RUNS)
     if last is None and path.exists():

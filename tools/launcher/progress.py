@@ -1,7 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """The student's recorded points and steps. They are in .raftlab/ beside the code, so they survive each rebuild.
 
-The tool writes them (tools/runner/feedback/last_runs.h).
+The tool writes them (tools/runner/guide/last_runs.h).
 """
 
 import base64

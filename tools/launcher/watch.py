@@ -64,7 +64,7 @@ class Watch:
             raise Saved
 
     def _last_failure(self) -> list[str]:
-        """Returns the arguments of its run, from the file of tools/runner/feedback/last_runs.h."""
+        """Returns the arguments of its run, from the file of tools/runner/guide/last_runs.h."""
         with contextlib.suppress(KeyError):
             last = read_last_runs(self._workspace.root)
             failure = last["reported"]

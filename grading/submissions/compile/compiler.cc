@@ -21,9 +21,12 @@
 #include "runner/system/status_macros.h"
 #include "runner/version.h"
 
+namespace runner {
+BOOST_DESCRIBE_STRUCT(Compilation, (), (failure, output, output_cut, symbols, read, broken))
+}  // namespace runner
+
 namespace grading {
 
-BOOST_DESCRIBE_STRUCT(Compilation, (), (failure, output, output_cut, symbols, read, broken))
 BOOST_DESCRIBE_STRUCT(CompilerRun, (), (compilation, cpu_seconds, hit_limit))
 BOOST_DESCRIBE_STRUCT(CompiledUnit, (), (run, object, error_code, error))
 

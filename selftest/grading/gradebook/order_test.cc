@@ -286,10 +286,10 @@ TEST_P(OrderTest, ADecisionNeedsALookExactlyIfOtherFilesCount) {
       EXPECT_EQ(std::ranges::count(grade.findings, kOldDecision, &Finding::kind),
                 has_other_files ? 1 : 0);
       EXPECT_TRUE(!has_other_files || NeedsReview(grade));
-      ++(has_other_files ? looks : others);
+      ++(has_other_files ? reviews : others);
     }
   }
-  EXPECT_GT(looks, 5);
+  EXPECT_GT(reviews, 5);
   EXPECT_GT(others, 5);
 }
 

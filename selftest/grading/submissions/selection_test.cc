@@ -4,7 +4,7 @@
 
 #include "grading/submissions/file_names.h"
 #include "grading/submissions/plain_files.h"
-#include "runner/commands/submit_note.h"
+#include "runner/documents/submit_note.h"
 #include "selftest/grading/submissions/intake_fixture.h"
 
 namespace grading {

@@ -25,7 +25,7 @@ namespace tests::service {
 
 using sim::Nanos;
 using sim::NodeId;
-using sim::variables::Mark;
+using sim::variables::SelectedEvent;
 using sim::variables::ShortPath;
 using Form = sim::variables::Detail::Form;
 using Lines = std::vector<std::string>;
@@ -44,7 +44,7 @@ struct Change {
   Nanos at() const { return write->moment.step_at; }
   std::string_view text() const { return detail->after; }  // empty for a removal
   std::string_view bytes() const { return detail->bytes; }
-  Mark AsMark(bool is_decisive = false) const {
+  SelectedEvent AsSelectedEvent(bool is_decisive = false) const {
     return {.event = write->event, .write = write, .detail = detail, .is_decisive = is_decisive};
   }
 
@@ -146,10 +146,10 @@ struct Finding {
   // Makes this the fact that the screen shows.
   void Conclude(std::string fact) { facts.insert(facts.begin(), std::move(fact)); }
 
-  Lines facts = {};              // whole sentences
-  std::vector<Mark> marks = {};  // the most important one first
-  std::string hint = {};         // if it is empty, the judge's guess stands
-  bool is_explanation = false;   // of the wrong result, so no further search is needed
+  Lines facts = {};                       // whole sentences
+  std::vector<SelectedEvent> marks = {};  // the most important one first
+  std::string hint = {};                  // if it is empty, the judge's guess stands
+  bool is_explanation = false;            // of the wrong result, so no further search is needed
 };
 
 }  // namespace tests::service

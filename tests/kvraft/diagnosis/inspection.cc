@@ -43,7 +43,7 @@ std::string NameForVar(std::string_view path) {
 
 // The picture and the suggested replays begin at the first marked write.
 void PointAtFirstWrite(Inspection* result) {
-  const auto mark = std::ranges::find_if(result->marks, &Mark::write);
+  const auto mark = std::ranges::find_if(result->marks, &SelectedEvent::write);
   if (mark == result->marks.end()) return;
   const std::string_view path = mark->detail != nullptr ? mark->detail->path : mark->write->path;
   sim::VariableEvidence& evidence = result->evidence;
@@ -65,7 +65,7 @@ sim::variables::ServiceWords::Receipt ReceiptIn(std::string_view bytes) {
 
 // What a restarted server lacks, its snapshot may have lacked already.
 void AddSnapshotOfRestart(const sim::variables::Stream& stream, Inspection* result) {
-  for (const Mark& mark : result->marks) {
+  for (const SelectedEvent& mark : result->marks) {
     if (!mark.event->trigger.has_snapshot) continue;
     if (const auto save = LastNewSnapshot(stream, mark.event->node, mark.event->moment.at))
       return result->origins.push_back(*save);
@@ -139,7 +139,7 @@ Finding FindLargestContainer(const FieldHistory& history, NodeId server) {
       *std::ranges::max_element(sizes, {}, [](const auto& it) { return it.second.bytes; });
   return {.facts = {absl::StrFormat("The largest field of n%d is %s, with %s.", server,
                                     ShortPath(field), Counted(size.values, "value"))},
-          .marks = {size.newest->AsMark()}};
+          .marks = {size.newest->AsSelectedEvent()}};
 }
 
 }  // namespace tests::service

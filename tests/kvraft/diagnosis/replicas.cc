@@ -217,13 +217,13 @@ class ReplicaComparison {
   }
 
   // Marks the event that has given the leaf its value, or else the one after which the leaf is missing.
-  static Mark MarkOf(const Step& step, std::string_view path) {
+  static SelectedEvent SelectionOf(const Step& step, std::string_view path) {
     const Change* const change = Lookup(StateAfter(step), path);
     if (change != nullptr && (step.kind == Step::Kind::kEntry || change->step == &step))
-      return change->AsMark();
+      return change->AsSelectedEvent();
     // A boot then shows the container that should have had the leaf.
     for (const sim::variables::Write* const write : step.begin->writes) {
-      if (write->is_initial && path.starts_with(write->path)) return Mark::Of(*write);
+      if (write->is_initial && path.starts_with(write->path)) return SelectedEvent::Of(*write);
     }
     return {step.begin};
   }
@@ -242,7 +242,7 @@ class ReplicaComparison {
     Finding finding = {
         .facts = {absl::StrFormat("At index %d, %s is %s, but %s.", first.index, ShortPath(path),
                                   DescribeSide(first, path), DescribeSide(second, path))},
-        .marks = {MarkOf(second, path), MarkOf(first, path)}};
+        .marks = {SelectionOf(second, path), SelectionOf(first, path)}};
     const bool is_after_entries =
         first.kind == Step::Kind::kEntry && second.kind == Step::Kind::kEntry;
     finding.hint =

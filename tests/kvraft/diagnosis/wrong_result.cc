@@ -85,7 +85,7 @@ Finding DescribeRepeat(const FieldHistory& history, const ClientWork& write, con
                        const Change& second) {
   const std::string twice = linearizability::Quoted(write.written) + " was executed twice";
   Finding finding = {.facts = {twice + "."},
-                     .marks = {second.AsMark(), first.AsMark()},
+                     .marks = {second.AsSelectedEvent(), first.AsSelectedEvent()},
                      .hint = kvraft_guesses::kExecutedTwice.Text(),
                      .is_explanation = true};
   const Change* const record = RecordOfSender(*first.step, StateAfter(*first.step));
@@ -99,8 +99,8 @@ Finding DescribeRepeat(const FieldHistory& history, const ClientWork& write, con
       "%s, and before the second time, %s.", twice,
       later != nullptr ? ValueText(*later)
                        : absl::StrFormat("%s was absent", ShortPath(record->path)))};
-  if (record->step == first.step) finding.marks.push_back(record->AsMark());
-  if (later != nullptr) finding.marks.push_back(history.OriginOf(later).AsMark());
+  if (record->step == first.step) finding.marks.push_back(record->AsSelectedEvent());
+  if (later != nullptr) finding.marks.push_back(history.OriginOf(later).AsSelectedEvent());
   // The record may be missing because of a snapshot or of a shard's move.
   if (later == nullptr) finding.hint.clear();
   return finding;
@@ -136,7 +136,7 @@ void AddMissingExecution(const FieldHistory& history, const ClientWork& write, F
   finding->is_explanation = true;
   finding->hint = kvraft_guesses::kNotExecuted.Text();
   if (const Change* const record = RecordOfSender(*entry, StateAfter(*entry->previous))) {
-    finding->marks.push_back(history.OriginOf(record).AsMark());
+    finding->marks.push_back(history.OriginOf(record).AsSelectedEvent());
   }
 }
 
@@ -173,7 +173,7 @@ void AddStaleRead(const FieldHistory& history, const CallJournal::Entry& answer,
   if (has_seen_write) return;
   finding->Conclude(absl::StrFormat("%s replied without having applied any entry since %s.",
                                     history.NameOf(last->node), shown::Time(last->at)));
-  finding->marks.push_back(execution.AsMark());
+  finding->marks.push_back(execution.AsSelectedEvent());
   finding->is_explanation = true;
   finding->hint = kvraft_guesses::kStaleRead.Text();
 }
@@ -273,9 +273,9 @@ void AddLoss(const FieldHistory& history, const ClientWork& write, const std::st
   finding->Conclude(absl::StrFormat("%s had %s, and lost it with entry %d.",
                                     history.NameOf(loss->node()),
                                     linearizability::Quoted(write.written), loss->step->index));
-  finding->marks.push_back(loss->AsMark());
+  finding->marks.push_back(loss->AsSelectedEvent());
   if (const Change* const execution = FirstExecutionOf(history, write))
-    finding->marks.push_back(execution->AsMark());
+    finding->marks.push_back(execution->AsSelectedEvent());
   finding->is_explanation = true;
 }
 

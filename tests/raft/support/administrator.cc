@@ -15,7 +15,7 @@ namespace tests {
 namespace {
 
 // If the leaders have refused every change of this kind, the work of its stage is missing.
-const sim::Rule& RuleOfLateChange(const Cluster& cluster, bool replaces) {
+const sim::Rule& RuleOfLateChange(Cluster& cluster, bool replaces) {
   if (replaces && !ElectiveCalls(cluster).has_begun_replacement())
     return raft_rules::kBeginsJointPhases;
   if (!replaces && !ElectiveCalls(cluster).has_begun_change()) return raft_rules::kBeginsChanges;

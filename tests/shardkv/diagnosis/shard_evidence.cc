@@ -86,7 +86,7 @@ std::vector<const Change*> ShardEvidence::LeavesOf(NodeId server, size_t shard, 
 
 void ShardEvidence::AddState(NodeId server, size_t shard, Nanos at, Finding* finding) const {
   for (const Change* leaf : LeavesOf(server, shard, at))
-    finding->marks.push_back(history_.OriginOf(leaf).AsMark());
+    finding->marks.push_back(history_.OriginOf(leaf).AsSelectedEvent());
 }
 
 Finding ShardEvidence::OfShard(NodeId server, size_t shard, Nanos at) const {
@@ -188,8 +188,9 @@ bool ShardEvidence::AddEarlyAdoption(Party group, const ShardMove& move, Finding
   finding->Conclude(
       absl::StrFormat("Group %d adopted configuration %d before shard %d had %s, with %s.", group,
                       move.number + 1, move.shard, unfinished, ValueText(*leaves.front())));
-  finding->marks.insert(finding->marks.begin(), {{.event = next->begin, .is_decisive = true},
-                                                 history_.OriginOf(leaves.front()).AsMark()});
+  finding->marks.insert(finding->marks.begin(),
+                        {{.event = next->begin, .is_decisive = true},
+                         history_.OriginOf(leaves.front()).AsSelectedEvent()});
   finding->hint = shardkv_guesses::kEarlyAdoption.Text();
   return true;
 }
@@ -241,10 +242,10 @@ void ShardEvidence::AddArrival(const WrongResult& wrong, const ShardMove& move,
                                  move.from, move.number)
                : installed + ".";
   finding->facts.insert(finding->facts.begin() + (finding->is_explanation ? 1 : 0), fact);
-  finding->marks.push_back(arrival->AsMark());
+  finding->marks.push_back(arrival->AsSelectedEvent());
   if (finding->is_explanation) return;
   if (const Change* const execution = FirstExecutionOf(history_, wrong.write))
-    finding->marks.push_back(execution->AsMark());
+    finding->marks.push_back(execution->AsSelectedEvent());
 }
 
 Finding ShardEvidence::OfWrongResult(const WrongResult& wrong,
@@ -262,7 +263,7 @@ Finding ShardEvidence::OfWrongResult(const WrongResult& wrong,
     if (reason.empty()) continue;
     finding.Conclude(
         absl::StrFormat("n%d served the key at %s, although %s.", server, shown::Time(at), reason));
-    if (at == execution->at()) finding.marks.push_back(execution->AsMark());
+    if (at == execution->at()) finding.marks.push_back(execution->AsSelectedEvent());
     AddState(server, shard, at, &finding);
     finding.hint = shardkv_guesses::kServedTooEarly.Text();
     return finding;
@@ -321,7 +322,8 @@ Finding ShardEvidence::OfLeftovers(const std::vector<ClientWork>& writes) const 
                                             ShortPath(value->path)));
     const size_t marks = finding.marks.size();
     AddState(server, shard, sim::kNever, &finding);
-    if (finding.marks.size() == marks) finding.marks.push_back(history_.OriginOf(value).AsMark());
+    if (finding.marks.size() == marks)
+      finding.marks.push_back(history_.OriginOf(value).AsSelectedEvent());
     finding.hint = shardkv_guesses::kLeftovers.Text();
   }
   if (!named.empty()) return finding;

@@ -10,7 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "runner/commands/commands.h"
-#include "runner/feedback/last_runs.h"
+#include "runner/guide/last_runs.h"
 #include "runner/names.h"
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"

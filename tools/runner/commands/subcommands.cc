@@ -9,7 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "runner/commands/commands.h"
-#include "runner/feedback/last_runs.h"
+#include "runner/guide/last_runs.h"
 #include "runner/results/terminal.h"
 #include "runner/system/process.h"
 

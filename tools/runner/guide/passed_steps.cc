@@ -10,8 +10,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "labgob/json.h"
-#include "runner/feedback/last_runs.h"
 #include "runner/guide/defined_functions.h"
+#include "runner/guide/last_runs.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
 

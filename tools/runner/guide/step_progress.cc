@@ -9,7 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "labgob/json.h"
-#include "runner/feedback/last_runs.h"
+#include "runner/guide/last_runs.h"
 #include "runner/guide/step_code.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"

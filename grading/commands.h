@@ -3,8 +3,8 @@
 // The subcommands that only staff have. Each prints its results, and returns its exit code
 // (terminal.h) or an error. An empty option was not given.
 
-#ifndef RAFTLAB_GRADING_COMMANDS_COMMANDS_H_
-#define RAFTLAB_GRADING_COMMANDS_COMMANDS_H_
+#ifndef RAFTLAB_GRADING_COMMANDS_H_
+#define RAFTLAB_GRADING_COMMANDS_H_
 
 #include <string>
 #include <vector>
@@ -108,4 +108,4 @@ absl::StatusOr<int> GradescopeCommand(const AutograderOptions& options, const Si
 
 }  // namespace grading
 
-#endif  // RAFTLAB_GRADING_COMMANDS_COMMANDS_H_
+#endif  // RAFTLAB_GRADING_COMMANDS_H_

@@ -3,8 +3,8 @@
 // The last results of `./lab test`, in last.json: for `status`, `test --failed`, `watch`, and for
 // `replay` without arguments. If the file cannot be read, nothing has run yet.
 
-#ifndef RAFTLAB_RUNNER_FEEDBACK_LAST_RUNS_H_
-#define RAFTLAB_RUNNER_FEEDBACK_LAST_RUNS_H_
+#ifndef RAFTLAB_RUNNER_GUIDE_LAST_RUNS_H_
+#define RAFTLAB_RUNNER_GUIDE_LAST_RUNS_H_
 
 #include <cstdint>
 #include <string>
@@ -86,4 +86,4 @@ std::string DigestOfCode(const Lab& lab);
 
 }  // namespace runner
 
-#endif  // RAFTLAB_RUNNER_FEEDBACK_LAST_RUNS_H_
+#endif  // RAFTLAB_RUNNER_GUIDE_LAST_RUNS_H_

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "runner/commands/submit_note.h"
+#include "runner/documents/submit_note.h"
 
 #include <algorithm>
 

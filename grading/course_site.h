@@ -5,8 +5,8 @@
 // (runner/course.h), and test programs with the course's own tests. So a command works as in any
 // other tree.
 
-#ifndef RAFTLAB_GRADING_COMMANDS_COURSE_SITE_H_
-#define RAFTLAB_GRADING_COMMANDS_COURSE_SITE_H_
+#ifndef RAFTLAB_GRADING_COURSE_SITE_H_
+#define RAFTLAB_GRADING_COURSE_SITE_H_
 
 #include <string>
 #include <vector>
@@ -41,4 +41,4 @@ std::vector<std::string> PythonProgram(const std::string& module,
 
 }  // namespace grading
 
-#endif  // RAFTLAB_GRADING_COMMANDS_COURSE_SITE_H_
+#endif  // RAFTLAB_GRADING_COURSE_SITE_H_

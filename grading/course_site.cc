@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "grading/commands/course_site.h"
+#include "grading/course_site.h"
 
 #include <cstdlib>
 #include <filesystem>

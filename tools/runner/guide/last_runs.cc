@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "runner/feedback/last_runs.h"
+#include "runner/guide/last_runs.h"
 
 #include <algorithm>
 #include <cstdlib>

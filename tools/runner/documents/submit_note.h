@@ -4,8 +4,8 @@
 // explain why the files fail to compile at the grader, and the second shows a download that is graded for
 // the wrong assignment.
 
-#ifndef RAFTLAB_RUNNER_COMMANDS_SUBMIT_NOTE_H_
-#define RAFTLAB_RUNNER_COMMANDS_SUBMIT_NOTE_H_
+#ifndef RAFTLAB_RUNNER_DOCUMENTS_SUBMIT_NOTE_H_
+#define RAFTLAB_RUNNER_DOCUMENTS_SUBMIT_NOTE_H_
 
 #include <string>
 #include <string_view>
@@ -36,4 +36,4 @@ SubmitNote ParseSubmitNote(std::string_view text);
 
 }  // namespace runner
 
-#endif  // RAFTLAB_RUNNER_COMMANDS_SUBMIT_NOTE_H_
+#endif  // RAFTLAB_RUNNER_DOCUMENTS_SUBMIT_NOTE_H_
