@@ -10,8 +10,8 @@ from handout.commit import Commit
 from handout.cut import skeleton_of, solution_of
 from handout.files import write_files
 from handout.labs import ROOT, lab_of, load_labs, stages_of
-from handout.usage_error import FAILED, UsageError, exit_on_problem
 from handout.tree import Edition, tree_of
+from handout.usage_error import FAILED, UsageError, exit_on_problem
 
 
 def write_skeleton(stage: str, folder: Path, bare: bool) -> None:

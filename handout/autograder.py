@@ -17,8 +17,8 @@ from handout.course.load import load_course
 from handout.files import read_text, write_whole
 from handout.labs import lab_of
 from handout.output_folder import OutputFolder
-from handout.usage_error import UsageError, say
 from handout.release import size_and_sum
+from handout.usage_error import UsageError, say
 
 _WITH_SOLUTIONS = re.compile(r"(tests/[^/]*/(known_bugs|variants)|grading/known_bugs/releases|selftest/releases/samples)(/|$)")
 _FOR_X86_64 = re.compile(rb"\x7fELF.{14}\x3e\x00", re.DOTALL)

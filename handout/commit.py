@@ -30,12 +30,12 @@ class Commit:
             self.name, time = self._git("log", "-1", "--no-show-signature", "--abbrev=12", "--format=%h %ct").split()
         except subprocess.CalledProcessError as error:
             raise UsageError(f"{root} is not committed to a git repository that you own; "
-                          f"{product} is made from a commit.") from error
+                             f"{product} is made from a commit.") from error
         changed = self._git("diff", "--name-only", "--relative", "-z", "HEAD", "--").split("\0")[:-1]
         if changed:
             more = f" and {len(changed) - 1} more" if changed[1:] else ""
             raise UsageError(f"{product} is made from a commit, and tracked files differ from it ({changed[0]}{more}): "
-                          "commit them, or put them aside with git stash.")
+                             "commit them, or put them aside with git stash.")
         rows = [row.split("\t", 1) for row in self._git("ls-files", "--stage", "-z").split("\0")[:-1]]
         self.time = int(time)
         self.paths = sorted(name_of(path) for _, path in rows)

@@ -10,8 +10,8 @@ from handout import cxx
 from handout.files import SOURCE_SUFFIXES, Files
 from handout.labs import Lab
 from handout.marks import with_marked, without_marked
-from handout.usage_error import UsageError
 from handout.stages import has_tags, is_mark, stages_by_line
+from handout.usage_error import UsageError
 
 _COLUMNS = 100
 _COMMENTED_LINES = re.compile(r'(^ *[^ /\n].*  //[^"\n]*\n)+(?! {20,}//)', re.MULTILINE)
@@ -50,7 +50,7 @@ def solution_of(lab: Lab, stage: str) -> Files:
             if name in complete and name not in defined:
                 if name not in stubs:
                     raise UsageError(f"{header} declares {name} in {stage}, but its definition belongs to a later stage. "
-                                  "Tag the declaration, or give the skeleton a stub.")
+                                     "Tag the declaration, or give the skeleton a stub.")
                 homes = [complete[name][0], stubs[name][0], str(PurePosixPath(header).with_suffix(".cc"))]
                 home = next((path for path in homes if path in files), homes[-1])
                 files[home] = _with_stub(files.get(home) or _empty_source(header, text), stubs[name][1])

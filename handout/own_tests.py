@@ -21,8 +21,8 @@ from pathlib import Path
 from handout.files import MANIFEST, SOURCE_SUFFIXES, plain_text, read_text, sums_in
 from handout.layout import STAGE_FOLDER
 from handout.manifest import Manifest
-from handout.usage_error import FAILED, exit_on_problem
 from handout.own_files import files_below
+from handout.usage_error import FAILED, exit_on_problem
 
 SCENARIO_SUFFIX = ".play"
 MOST_SCENARIO_BYTES = 256 << 10  # the player has the same limit (tests/play/script.h)

@@ -27,10 +27,10 @@ from handout.leaks import problems_in
 from handout.output_folder import OutputFolder
 from handout.pieces import digests_of
 from handout.private import make_private_folder
-from handout.usage_error import UsageError, say
 from handout.tree import Edition, skeletons_of, tree_of
 from handout.trial import Trial
 from handout.update import MODULES, RECEIPT, STAGING, Plan
+from handout.usage_error import UsageError, say
 
 
 @dataclass(frozen=True)
@@ -55,7 +55,7 @@ def release(root: Path, order: Order, course: Course | None, exercises_of: Calla
     previous = _read_previous(order.previous) if order.previous else {}
     if order.skeleton == "bare" and not lab.has_guide():
         raise UsageError(f"{order.stage} has no bare skeleton: the usual skeleton of {lab.folder}/ is already the "
-                      "interface alone. Leave out --skeleton bare.")
+                         "interface alone. Leave out --skeleton bare.")
     kind = order.skeleton or _skeleton_kind_of(previous)
     kind = course.skeleton if course else kind
     edition = Edition(order.stage, kind, not order.without_explain)

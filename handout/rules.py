@@ -16,8 +16,8 @@ from pathlib import Path
 from handout.course.tests import string_of, without_comments
 from handout.labs import ROOT, Lab, load_labs
 from handout.layout import matching, name_of, place_of, read_named, text_in_place
-from handout.usage_error import UsageError
 from handout.quoted_limits import shown, with_limits
+from handout.usage_error import UsageError
 
 HEADING = "## Rules of the tests\n"
 QUESTIONS = "## Three questions\n"

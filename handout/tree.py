@@ -22,8 +22,8 @@ from handout.manual.contents import STUDENT_PAGES, TITLES
 from handout.manual.links import links_in, without_dead_links
 from handout.marks import has_sides, with_marked, without_marked
 from handout.pieces import digests_of
-from handout.usage_error import UsageError
 from handout.update import RECEIPT, Receipt
+from handout.usage_error import UsageError
 
 _FRAMEWORK = re.findall(r"^each (\S+)", read_text(ROOT / "cmake/framework_folders.txt"), re.MULTILINE)
 # Regular expressions for paths.

@@ -27,8 +27,8 @@ from handout.merge import Merge
 from handout.own_files import code_in, with_included
 from handout.own_tests import has_test
 from handout.pieces import digests_of, pieces_of
-from handout.usage_error import FAILED, UsageError, Progress, exit_on_problem, say
 from handout.records import RELATIVE_PATH, SKELETON_KIND, STAGE, TEXT, are_digests, has_shape, read_json
+from handout.usage_error import FAILED, UsageError, Progress, exit_on_problem, say
 
 STAGING = ".update"
 RECEIPT = "handout/received.json"

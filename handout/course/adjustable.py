@@ -9,8 +9,8 @@ from pathlib import Path
 from handout.files import read_text
 from handout.labs import Lab, lab_of
 from handout.layout import matching
-from handout.usage_error import UsageError
 from handout.rules import Rule, load_tables
+from handout.usage_error import UsageError
 
 Value = int | timedelta  # of one limit
 

@@ -14,9 +14,9 @@ from handout.course.tests import Test, declared_tests, our_sources
 from handout.files import Files
 from handout.labs import lab_of
 from handout.manual.parts import LOCK_ANNOTATIONS, Parts
-from handout.usage_error import UsageError
 from handout.quoted_limits import with_limits
 from handout.rules import HEADING, section, with_section
+from handout.usage_error import UsageError
 
 # Unlike in Raftlab's pages, a comment may only resemble a marker, so a part contains no other comment.
 _PART = re.compile(r"(<!-- (?P<kind>\w+): (?P<words>[^>]*?) -->)(?P<text>(?:(?!<!--).)*)<!-- end -->", re.DOTALL)

@@ -30,7 +30,7 @@ def own_labs(folder: Path, root: Path, ours: list[Lab]) -> list[Lab]:
         lab = lab_in(manifest.parent.name, folder)
         if extended := next((other for other in ours if other.name == lab.name), None):
             raise UsageError(f"{manifest}: {extended.folder}/ is lab {lab.name} already, and a course cannot add a stage "
-                          f'to it; give your lab another digit or letter, with "builds_on": ["{extended.folder}"].')
+                             f'to it; give your lab another digit or letter, with "builds_on": ["{extended.folder}"].')
         if lab.folder in RESERVED_FOLDERS or place_of(root, lab.folder).exists() or (root / "tests" / lab.folder).exists():
             raise UsageError(f"{manifest.parent}: Raftlab has a folder {lab.folder}/, too; give your lab another folder.")
         if not LAB_FOLDER.fullmatch(lab.folder):
@@ -40,7 +40,7 @@ def own_labs(folder: Path, root: Path, ours: list[Lab]) -> list[Lab]:
         for stage in lab.stages:
             if not re.fullmatch("[0-9A-Z]{2}", str(stage)) or stage[0] != lab.name:
                 raise UsageError(f"{manifest}: a stage's name must be the lab's digit or letter plus one capital, "
-                              f"unlike {stage}.")
+                                 f"unlike {stage}.")
         labs.append(lab)
     for lab in labs:
         _check_references(lab, ours + labs)
@@ -128,7 +128,7 @@ def _check_references(lab: Lab, labs: list[Lab]) -> None:
         for word in words:
             if word not in valid:
                 raise UsageError(f"{lab.home / lab.folder}/lab.json: there is no {kind} {word}; "
-                              f"the nearest is {nearest(str(word), valid)}.")
+                                 f"the nearest is {nearest(str(word), valid)}.")
 
 
 def _check_place(path: Path, name: str, labs: list[Lab], own: list[str]) -> None:
@@ -136,7 +136,7 @@ def _check_place(path: Path, name: str, labs: list[Lab], own: list[str]) -> None
               *(f"handout/skeletons/{lab}/" for lab in own)]
     if not name.startswith(tuple(places)):
         raise UsageError(f"{path} is not in a folder that Raftlab reads; "
-                      f"the nearest is {nearest(f'{PurePosixPath(name).parent}/', places)}.")
+                         f"the nearest is {nearest(f'{PurePosixPath(name).parent}/', places)}.")
     if not re.fullmatch(r"[\w./+-]*", name, re.ASCII):
         raise UsageError(f"{path}: use only letters, digits, dots, - and _ in the name of this file.")
 
@@ -156,14 +156,14 @@ def _check_strays(folder: Path, files: Files, labs: list[Lab]) -> None:
     for lab in labs:
         if lab.root != folder and (folder / lab.folder).is_dir():
             raise UsageError(f"{folder / lab.folder}: a course cannot change Raftlab's {lab.folder}/; "
-                          f"tests for that lab belong in tests/{lab.folder}/.")
+                             f"tests for that lab belong in tests/{lab.folder}/.")
 
 
 def _check_test(folder: Path, test: Test, lab: Lab, others: list[Test]) -> None:
     path, name = folder / test.path, PurePosixPath(test.path).name
     if test.stage not in lab.stages:
         raise UsageError(f"{path}: the suite of {test.name} must end with a stage of {lab.folder}/; "
-                      f"the nearest is {nearest(test.stage, lab.stages)}.")
+                         f"the nearest is {nearest(test.stage, lab.stages)}.")
     if test.path.count("/") != 2:
         raise UsageError(f"{path}: tests in a subfolder are not compiled; move the file to tests/{lab.folder}/.")
     if first := next((other for other in others if other.name == test.name), None):
@@ -178,4 +178,4 @@ def _check_test(folder: Path, test: Test, lab: Lab, others: list[Test]) -> None:
     if not re.fullmatch(rf".*_{test.stage.lower()}(_.*)?_test\{suffix}", name):
         example = f"{lab.folder}_{test.stage.lower()}"
         raise UsageError(f"{path}: name the file {example}_own_test{suffix} if students get {test.name}, "
-                      f"or {example}{hidden} if they do not.")
+                         f"or {example}{hidden} if they do not.")

@@ -42,7 +42,7 @@ def course_of(grades: Path, named: Path | None, with_tests: bool = True) -> Cour
         course = load_course(named, with_tests=with_tests)
         if course.name != link.name and course.folder not in places:
             raise UsageError(f'{belongs}, and not to "{course.name}"; use another folder for these grades, '
-                          f"or delete {grades / LINK} to change the course.")
+                             f"or delete {grades / LINK} to change the course.")
         return course
     found = [place for place in places if is_there(place / FILE)]
     if not found:
@@ -50,7 +50,7 @@ def course_of(grades: Path, named: Path | None, with_tests: bool = True) -> Cour
     course = load_course(found[0], with_tests=with_tests)
     if course.name != link.name:
         raise UsageError(f'{belongs}, but the course in {course.folder} is called "{course.name}"; '
-                      "name the right course with --course.")
+                         "name the right course with --course.")
     return course
 
 

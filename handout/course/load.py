@@ -53,7 +53,7 @@ def check_stage(course: Course, stage: str) -> None:
     """For a stage on the command line."""
     if stage not in course.stages:
         raise UsageError(f"the course has no stage {stage}; the nearest is {nearest(stage, course.stages)}, "
-                      f"and all are {' '.join(course.stages)}.")
+                         f"and all are {' '.join(course.stages)}.")
 
 
 def _join(folder: Path, root: Path, settings: Settings, with_tests: bool) -> Course:

@@ -14,8 +14,8 @@ from handout.cut import given_of, lines_to_write, marked_skeleton_of, skeleton_o
 from handout.files import Files
 from handout.labs import Lab
 from handout.marks import has_sides
-from handout.usage_error import UsageError
 from handout.tree import manifest_of
+from handout.usage_error import UsageError
 
 SKELETONS = "handout/skeletons/"
 

@@ -24,8 +24,8 @@ from handout.course.published import PUBLISHED
 from handout.course.workshop import build_in_workshop
 from handout.files import SHARED_MODULES, Files, locked, read_text, sha256_of, write_changed
 from handout.layout import ELECTIVES
-from handout.marks import without_marked
 from handout.machine import user_cache
+from handout.marks import without_marked
 from handout.private import make_cache_folder
 from handout.usage_error import UsageError
 

@@ -12,8 +12,8 @@ from handout.layout import matching, name_of, read_named, text_in_place
 from handout.manual.costs import costs_file, lists_other_tests
 from handout.manual.failures import Failures
 from handout.manual.tables import Tables
-from handout.usage_error import UsageError
 from handout.rules import stale_pages
+from handout.usage_error import UsageError
 
 
 def right_texts(failures: Failures) -> dict[Path, str]:

@@ -16,8 +16,8 @@ from handout.course.model import Course
 from handout.files import Files, read_text, text_of
 from handout.labs import stages_of
 from handout.leaks import is_copy_of_solution, names_of_hidden_tests, secret_lines_of
-from handout.usage_error import UsageError, say
 from handout.update import RECEIPT, STAGING
+from handout.usage_error import UsageError, say
 
 _FOR_STAFF = re.compile(r"(^|/)(solution-\w\w|known_bugs|variants)/|_hidden_test\.")
 _ARCHIVE_MARKS = (b"\x1f\x8b", b"PK\x03\x04", b"\xfd7zXZ", b"BZh")  # the first bytes of gzip, zip, xz and bzip2
@@ -36,7 +36,7 @@ def released_archives(course: Course) -> Files:
         files = _contents_of(path)
         if why := _why_private(files, course, secret_lines) or _why_misnamed(files, what):
             raise UsageError(f"{path} is not offered to students, because {why}; "
-                          f"move it out of the course's folder, or replace it with {what}.")
+                             f"move it out of the course's folder, or replace it with {what}.")
     return {path.name: read_text(path) for path in named}
 
 

@@ -16,8 +16,8 @@ from handout.boxes import STYLE
 from handout.chapter import Chapter, chapter_of
 from handout.chapter_links import html_path, with_live_links
 from handout.files import read_text, write_files
-from handout.usage_error import UsageError
 from handout.site.pages import Menu, Site
+from handout.usage_error import UsageError
 
 _THEME = Path(__file__).with_name("theme")
 _BOXES = f"assets/{STYLE.name}"

@@ -87,7 +87,7 @@ def _inspect(path: Path, secret_lines: set[str]) -> Installer:
             text = "" if b"\0" in data else text_of(data)
             if _FOR_STAFF.search(name) or is_copy_of_solution(text, secret_lines):
                 raise UsageError(f"{path} contains solutions or other files for the staff, such as {name}; "
-                              "move it out of the course's folder.")
+                                 "move it out of the course's folder.")
             if name.endswith("/share/raftlab/VERSION"):
                 version = "".join(re.findall(r"[\d.]", text))
             elif name == f"{ARCHIVE_FOLDER}/libexec/raftlab/facts.sh":

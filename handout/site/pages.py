@@ -20,16 +20,16 @@ from handout.course.pages import pages_of
 from handout.course.publish import publication_of
 from handout.course.published import PUBLISHED
 from handout.course.students_build import find_helpers
-from handout.files import Files, read_text
+from handout.files import Files
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of, stages_until
 from handout.layout import matching, place_of, read_named
 from handout.leaks import hidden_tests_in
 from handout.manual.contents import CONTENTS, INDEX, STUDENT_PAGES, TITLES
 from handout.manual.links import links_in, without_dead_links
 from handout.marks import with_marked, without_marked
-from handout.usage_error import say
 from handout.release import unpack_command
 from handout.site.archives import released_archives
+from handout.usage_error import say
 from handout.site.first_day import (checksums_of, commands_with_archive, download_link, section_for_mac,
                                     section_of_downloads)
 from handout.site.installers import CHECKSUMS, Installer, installers_of

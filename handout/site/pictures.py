@@ -15,8 +15,8 @@ from urllib.parse import quote
 from handout.course.tests import stage_of
 from handout.labs import load_labs
 from handout.manual.runs import COMMAND, MARKED, STORIES, build_bugs, data_of, program_of, public_tests, with_data
-from handout.usage_error import UsageError, Progress, counted, say
 from handout.site.pages import Site
+from handout.usage_error import UsageError, Progress, counted, say
 
 _IMAGE = re.compile(r"!\[[^\]]*\]\([^)\s]*?figures/([^)\s/]+)\.svg\)")
 _ABOUT = '<div id="about">'  # in report/viewer/page.html

@@ -16,9 +16,9 @@ from handout.course.publish import publication_of
 from handout.course.published import parse_published
 from handout.files import bytes_of, write_files
 from handout.labs import ROOT
-from handout.usage_error import UsageError
 from handout.site.pages import site_of_course
 from handout.tree import Edition, tree_of
+from handout.usage_error import UsageError
 from tools.install.folder.course_pages import pages_for
 from tools.install.package.sources import Sources
 

@@ -14,9 +14,9 @@ from handout.course.top_files import obstacle_of, top_files_in
 from handout.files import bytes_of, write_files
 from handout.labs import ROOT, load_labs
 from handout.leaks import problems_in, solution_lines
-from handout.usage_error import UsageError
 from handout.release import update_of
 from handout.tree import Edition, tree_of
+from handout.usage_error import UsageError
 from tools.install.package.sources import Sources, students_tree
 
 GIVEN = {"AGENTS.md": "Read [the manual](given/docs/world.md).\n", ".cursorrules": "a\r\n", "HONOR": "",

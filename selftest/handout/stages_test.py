@@ -9,8 +9,8 @@ from pathlib import Path
 
 from handout.cut import skeleton_of, solution_of
 from handout.labs import lab_in
-from handout.usage_error import UsageError
 from handout.stages import stages_by_line
+from handout.usage_error import UsageError
 
 STAGES = ("9A", "9B", "9C")
 OPENING = "// Licence.\n\n#include <set>\n"

@@ -16,8 +16,8 @@ from unittest import mock
 
 from handout.files import MANIFEST, read_text, sha256_of, write_files
 from handout.pieces import digests_of
-from handout.usage_error import UsageError
 from handout.update import RECEIPT, Plan, Receipt, complete_updates
+from handout.usage_error import UsageError
 from merge_test import NEW, OLD, edited
 
 GIVEN = {"cmake/precompiled.h": "#define BOOST_DESCRIBE_STRUCT(...)\n#define ABSL_LOCKS_EXCLUDED(...)\n"

@@ -24,7 +24,6 @@ from handout.leaks import solution_lines
 from handout.manual.contents import STUDENT_PAGES, TITLES
 from handout.manual.runs import MARKED
 from handout.manual.steps import steps_of
-from handout.usage_error import UsageError
 from handout.site.folder import COURSE as FOR_COURSE
 from handout.site.folder import STAFF, Audience, SiteFolder
 from handout.site.generator import generate
@@ -32,6 +31,7 @@ from handout.site.installers import archives_of_version
 from handout.site.leaks import secrets_in, unpacked
 from handout.site.pages import Site, site_of_course, site_of_stage
 from handout.site.pictures import _runs_in
+from handout.usage_error import UsageError
 from selftest.counted import at_least
 
 LIST = SiteFolder.list_name

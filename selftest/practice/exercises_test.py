@@ -12,11 +12,11 @@ from pathlib import Path
 
 from claims import Claims, run_practice
 from handout.labs import ROOT, lab_in, load_labs
-from handout.usage_error import UsageError
 from handout.rules import load_tables
 from handout.site.exercises import add_exercises
 from handout.site.leaks import secrets_in
 from handout.site.pages import site_of_stage
+from handout.usage_error import UsageError
 from selftest.manual.chromium import open_tab
 from tools.launcher.practice import open_page_of
 from tools.practice.events import plain_fields

@@ -14,9 +14,9 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from handout.labs import ROOT, load_labs  # noqa: E402
 from handout.layout import matching, place_of  # noqa: E402
 from handout.manual.runs import MARKED  # noqa: E402
-from handout.usage_error import UsageError  # noqa: E402
 from handout.quoted_limits import QUOTED  # noqa: E402
 from handout.rules import HEADING, QUESTIONS, load_tables, stale_pages  # noqa: E402
+from handout.usage_error import UsageError  # noqa: E402
 from selftest.counted import at_least  # noqa: E402
 
 TABLES = load_tables()

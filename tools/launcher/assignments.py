@@ -77,7 +77,7 @@ def with_stages_of_assignment(workspace: Workspace, line: CommandLine) -> Comman
     if schedule.assignments and not re.fullmatch(r"\w\w(\+\w\w)*", word):
         names = [assignment.name for assignment in schedule.assignments]
         raise UsageError(f"there is no stage or assignment {word}{hint_of_nearest(word, names)}. "
-                      f"The assignments are: {', '.join(names)}.")
+                         f"The assignments are: {', '.join(names)}.")
     return line
 
 

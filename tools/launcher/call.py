@@ -4,8 +4,8 @@
 from typing import NamedTuple
 
 from tools.launcher.command_line import CommandLine
-from tools.launcher.processes import become, run_in_foreground
 from tools.launcher.pinned_build import PinnedBuild
+from tools.launcher.processes import become, run_in_foreground
 from tools.launcher.workspace import Workspace
 
 

@@ -4,8 +4,8 @@
 import re
 from collections.abc import Iterator
 
-from handout.usage_error import UsageError
 from handout.layout import graded_sources
+from handout.usage_error import UsageError
 from tools.launcher.call import Call
 from tools.launcher.table import read_table
 from tools.launcher.workspace import Workspace

@@ -10,8 +10,8 @@ from typing import Any
 
 from handout.layout import place_of
 from handout.manifest import Manifest
-from handout.usage_error import UsageError, say
 from handout.records import TEXT, has_shape, read_json
+from handout.usage_error import UsageError, say
 from tools.launcher import scenarios
 from tools.launcher.assignments import schedule_of
 from tools.launcher.command_line import CommandLine

@@ -20,9 +20,9 @@ from tools.launcher.command_line import CommandLine, asks_for_help, hint_of_near
 from tools.launcher.locks import TYPED, private_folder
 from tools.launcher.needed_labs import labs_named, tests_named
 from tools.launcher.packages import provide_packages
+from tools.launcher.pinned_build import PinnedBuild
 from tools.launcher.processes import python_module
 from tools.launcher.progress import keep_progress
-from tools.launcher.pinned_build import PinnedBuild
 from tools.launcher.request import add_fields
 from tools.launcher.table import DEVELOPER, Command, Table, read_table
 from tools.launcher.updates import complete_update

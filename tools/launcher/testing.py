@@ -7,10 +7,10 @@ from handout.usage_error import FAILED, say
 from tools.launcher.build import BuildFailed
 from tools.launcher.call import Call
 from tools.launcher.own_code import digest_of_code
+from tools.launcher.pinned_build import PinnedBuild
 from tools.launcher.processes import run_in_foreground
 from tools.launcher.request import add_fields, run_with_reply
 from tools.launcher.scenarios import twin_of
-from tools.launcher.pinned_build import PinnedBuild
 from tools.launcher.workspace import RELEASE
 
 _FIRST_SIGNAL = 128  # as an exit code

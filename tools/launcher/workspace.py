@@ -26,8 +26,8 @@ from handout.manifest import Manifest
 from handout.own_tests import OwnTests
 from tools.launcher.build import Pin, build_targets
 from tools.launcher.command_line import CommandLine
-from tools.launcher.processes import become
 from tools.launcher.presets import variable_of_preset
+from tools.launcher.processes import become
 from tools.launcher.stale_builds import compiler_of_package
 from tools.launcher.table import AUDIENCES, LEARNER, STUDENT, Command
 

@@ -71,11 +71,11 @@ def _named(workspace: Workspace, word: str, seed: int) -> Opening:
     if is_test and not others:
         if folder not in labs:
             raise UsageError(f"`./lab play` is for {SCENARIO_LABS}; "
-                          f"`./lab replay {word} --seed {seed} --html run.html` draws this run.")
+                             f"`./lab replay {word} --seed {seed} --html run.html` draws this run.")
         return Opening(labs[folder], _stage_of(workspace, labs[folder]), seed, run=TestRun(word, seed))
     names = [path.stem for path in [*scenarios.own_files(workspace), *scenarios.shipped_files(workspace)]]
     raise UsageError(f"there is no scenario {word}{hint_of_nearest(word, names)}. Name a .play file, a test, a lab "
-                  f"({' '.join(lab.name for lab in labs.values())}), or one of these: {' '.join(names)}")
+                     f"({' '.join(lab.name for lab in labs.values())}), or one of these: {' '.join(names)}")
 
 
 def _find_file(workspace: Workspace, word: str) -> Path | None:

@@ -19,7 +19,7 @@ from tools.launcher import scenarios
 from tools.launcher.build import BuildFailed
 from tools.launcher.call import Call
 from tools.launcher.own_code import digest_of_code
-from tools.launcher.pinned_build import Snapshot
+from tools.launcher.pinned_build import PinnedBuild
 from tools.play.document import live_page, waiting_page
 from tools.play.replay import Engine, Replay, TestRun
 
@@ -55,8 +55,8 @@ class Session:
     def __init__(self, call: Call, opening: Opening) -> None:
         self._workspace, self._line, self._opening = call.workspace, call.line, opening
         self._id = secrets.token_hex(8)
-        self._lock = threading.Lock()  # no run may start while the snapshot is replaced
-        self._snapshot = call.snapshot.enter_context(Snapshot(call.workspace, call.line, [opening.lab.folder]))
+        self._lock = threading.Lock()  # no run may start while the pinned build is replaced
+        self._pinned = call.pinned.enter_context(PinnedBuild(call.workspace, call.line, [opening.lab.folder]))
         self._built_code = ""
         self._built: Engine | UsageError = Fault("your code cannot be read.")
 
@@ -160,19 +160,19 @@ class Session:
     def _build_if_changed(self) -> None:
         if self._code() == self._built_code:
             return
-        lab, is_rebuild = self._opening.lab.folder, bool(self._snapshot.digests)
+        lab, is_rebuild = self._opening.lab.folder, bool(self._pinned.digests)
         self._built_code = ""
-        self._snapshot.close()
+        self._pinned.close()
         try:
             with contextlib.redirect_stderr(_Tee()) as output:
                 if is_rebuild and self._workspace.enter:  # a folder's view must learn of new files
                     self._workspace.enter(self._workspace, self._line)
-                build = self._snapshot.provide([scenarios.target(lab), "raftlab_variables"]).build
+                build = self._pinned.provide([scenarios.target(lab), "raftlab_variables"]).build
             self._built = Engine(build, lab)
         except BuildFailed:
             self._built = Fault("your code does not compile. Fix the first error, and save the file.",
                                 _BUILD_NOISE.sub("", output.getvalue())[:_LONGEST_ERROR])
-        self._built_code = self._snapshot.digests[lab]
+        self._built_code = self._pinned.digests[lab]
 
 
 def read_scenario(path: Path) -> str:

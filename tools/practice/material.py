@@ -10,8 +10,8 @@ from typing import TypeVar
 
 from grading.known_bugs.edits import FIRST_LINE
 from handout.labs import Lab
-from handout.usage_error import UsageError
 from handout.rules import Rule, load_tables
+from handout.usage_error import UsageError
 
 T = TypeVar("T")
 _ABOUT_AN_EVENT = ("safety", "linearizability", "contract")  # verdicts; a late answer has no single event

@@ -19,8 +19,8 @@ from handout.cxx import declarations_of, tokens_of
 from handout.files import CXX_SUFFIXES, Files, read_text, write_files
 from handout.labs import Lab, load_labs
 from handout.output_folder import OutputFolder
-from handout.usage_error import Misuse, UsageError, Progress, say
 from handout.release import solution_with_readme
+from handout.usage_error import Misuse, UsageError, Progress, say
 from tools.practice.material import Bug, bugs_of, draw, shuffled
 from tools.practice.programs import NoBuild, Programs
 from tools.practice.students import Grades

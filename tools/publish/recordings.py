@@ -2,9 +2,9 @@
 """Puts the given scenarios on a site, as recordings of our solution that a reader can step through."""
 
 from handout.manual.runs import data_of, with_data
-from handout.usage_error import counted
 from handout.site.pages import PAGES, Site
 from handout.site.pictures import without_design
+from handout.usage_error import counted
 from tools.launcher import scenarios
 from tools.launcher.workspace import Workspace
 from tools.play.document import recorded_page

@@ -12,8 +12,8 @@ from handout.course.model import Course
 from handout.course.page_warnings import warn_of_pages
 from handout.labs import ROOT, load_labs, stages_of
 from handout.output_folder import OutputFolder
-from handout.usage_error import FAILED, USAGE, UsageError, exit_on_problem
 from handout.release import Order, release
+from handout.usage_error import FAILED, USAGE, UsageError, exit_on_problem
 from tools.launcher.command_line import read_own
 from tools.practice.pages import pages_of
 
@@ -56,7 +56,7 @@ def check_without_course(order: Order) -> None:
         raise UsageError(f"no stage is called {order.stage}; the nearest is {nearest(order.stage, stages)}. `./lab list` shows all.")
     if order.update and order.stage == stages[0]:
         raise UsageError(f"{order.stage} is the first stage, so no student has one before it; "
-                      f"`./lab release {order.stage}` makes its handout.")
+                         f"`./lab release {order.stage}` makes its handout.")
 
 
 def check_with_course(order: Order, course: Course) -> None:

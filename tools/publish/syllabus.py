@@ -32,7 +32,7 @@ def plan_of(typed: str | None, weeks: int | None) -> list[Planned]:
     if typed is None:
         if weeks not in (None, *_PLANS):
             raise UsageError(f"--weeks {weeks}: our plans have {' or '.join(map(str, _PLANS))} weeks. "
-                          "For another length, also give --assignments.")
+                             "For another length, also give --assignments.")
         typed = _PLANS[weeks or min(_PLANS)]
     assignments = _assignments_in(typed)
     efforts = {stage: _EFFORTS.get(stage, _USUAL_EFFORT) for stages in assignments for stage in stages}

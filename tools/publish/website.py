@@ -14,7 +14,6 @@ from handout.chapter import renderer  # noqa: E402
 from handout.course.published import PUBLISHED  # noqa: E402
 from handout.course.students_build import try_limits, try_published  # noqa: E402
 from handout.labs import ROOT, load_labs, stages_of  # noqa: E402
-from handout.usage_error import FAILED, FAULT, USAGE, Fault, UsageError, Progress, exit_on_problem, say  # noqa: E402
 from handout.site.exercises import add_exercises  # noqa: E402
 from handout.site.folder import COURSE, STAFF, STAGE, Audience, SiteFolder  # noqa: E402
 from handout.site.generator import generate  # noqa: E402
@@ -22,6 +21,7 @@ from handout.site.installers import PROCESSORS, archive_name, lacking_processors
 from handout.site.leaks import secrets_in  # noqa: E402
 from handout.site.pages import Site, site_of_course, site_of_project, site_of_stage  # noqa: E402
 from handout.site.pictures import add_pictures  # noqa: E402
+from handout.usage_error import FAILED, FAULT, USAGE, Fault, UsageError, Progress, exit_on_problem, say  # noqa: E402
 from tools.launcher.command_line import CommandLine, read_own  # noqa: E402
 from tools.launcher.request import add_fields
 from tools.launcher.workspace import Kind, Workspace, open_tree  # noqa: E402
@@ -61,7 +61,7 @@ def choose_audience(line: CommandLine, out: SiteFolder) -> Audience:
         audience = Audience(COURSE)
     elif earlier.option == COURSE:  # the site is public, so it does not store the place of the course
         raise UsageError(f"{out.folder} has a site for students, and a folder keeps its audience; "
-                      "give --course or --stage as before, or name a new folder with --out.")
+                         "give --course or --stage as before, or name a new folder with --out.")
     else:
         audience = earlier
     out.check_audience(audience.option)

@@ -27,7 +27,7 @@ def find_launcher(name: str) -> Path:
     commit = commit_named(name)
     if not commit:
         raise UsageError(f"{name} is neither a checkout, an installed Raftlab, nor a commit of this clone. "
-                      "A shallow clone needs `git fetch --unshallow`.")
+                         "A shallow clone needs `git fetch --unshallow`.")
     checkout = ROOT / "build/releases" / commit[:12]
     if not checkout.exists():
         subprocess.run(["git", "clone", "--quiet", "--shared", "--no-checkout", ROOT, checkout], check=True)

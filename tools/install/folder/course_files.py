@@ -11,8 +11,8 @@ from pathlib import Path
 from handout.course.top_files import TOP, top_files_in
 from handout.editable import remove_unedited, replace_unedited
 from handout.files import sha256_of, write_files
-from handout.usage_error import UsageError, say
 from handout.records import RELATIVE_PATH, has_shape, read_json
+from handout.usage_error import UsageError, say
 from tools.install.folder.git import add_new_files
 from tools.install.folder.labs import course_in
 

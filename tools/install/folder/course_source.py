@@ -135,7 +135,7 @@ def _refuse_older(new: Followed, old: Followed | None) -> None:
     """A web cache may serve an earlier file after a later one."""
     if old and new.course.time < old.course.time:
         raise UsageError(f"{new.source or 'that file'} is older than this folder's {PUBLISHED}; "
-                      "to use it anyway, copy it over that file.")
+                         "to use it anyway, copy it over that file.")
 
 
 def _source_of(folder: Path) -> tuple[str, str]:

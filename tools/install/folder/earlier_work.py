@@ -9,9 +9,9 @@ from handout.labs import Lab, lab_of, load_labs
 from handout.own_files import files_below
 from handout.own_tests import OwnTests
 from handout.pieces import digests_of
-from handout.usage_error import UsageError, say
 from handout.step_solution import untagged_solution_of
 from handout.update import RECEIPT, Receipt
+from handout.usage_error import UsageError, say
 from tools.install.folder.record import RAFTLAB_OUTSIDE, RECORD, Record, check_version, read_record
 from tools.install.folder.solutions import our_labs
 

@@ -21,16 +21,16 @@ from tools.install.folder.git import add_new_files, with_git_settings
 from tools.install.folder.labs import course_in, labs_of
 from tools.install.folder.record import (CLONE, IS_PORTABLE, RAFTLAB, RAFTLAB_OUTSIDE, RECORD, STAFF_PACKAGE,
                                          Record, check_version, installed_version, read_record, unfinished_stage)
-from tools.install.folder.solutions import IN_A_COURSE
-from tools.install.folder.view import COURSE, HERE, refresh, view_of
 from handout.assignments import assignments_in, key_of, printable
 from handout.course.published import Published
 from handout.course.top_files import top_files_in
 from handout.cut import skeleton_of
 from handout.files import Files, read_text, write_files
 from handout.labs import Lab, lab_of, load_labs, stages_of
-from handout.usage_error import UsageError, fitted, say
 from handout.update import Plan, Receipt, merge_skeletons
+from handout.usage_error import UsageError, fitted, say
+from tools.install.folder.solutions import IN_A_COURSE
+from tools.install.folder.view import COURSE, HERE, refresh, view_of
 from tools.launcher.own_code import digest_of_code, read_code, with_labs_below
 from tools.launcher.progress import PROGRESS, remember_new_stage
 from tools.launcher.workspace import PAGES, Workspace
@@ -127,7 +127,7 @@ def upgrade(folder: Path, named: Followed | None) -> None:
         old_course, new_course = old_and_new(folder, record, named)
         if named and record.stage not in named.course.stages:
             raise UsageError(f"that course does not have your stage {record.stage}. `{RAFTLAB} next STAGE --course FILE` "
-                          f"continues with one of its stages: {' '.join(named.course.stages)}.")
+                             f"continues with one of its stages: {' '.join(named.course.stages)}.")
         record.skeleton = new_course.course.skeleton if new_course else record.skeleton
         with taking(folder, new_course):
             labs = labs_of(course_in(folder))
@@ -160,7 +160,7 @@ def stage_named(word: str, course: Published | None, record: Record | None = Non
             return next((stage for stage in stages if stage not in received), stages[-1])
     if assignments and len(word) != len(course.stages[0]):
         raise UsageError(f"your course has no stage or assignment {printable(word)}; its released stages are "
-                      f"{' '.join(course.stages)}, and its assignments are {', '.join(it.name for it in assignments)}.")
+                         f"{' '.join(course.stages)}, and its assignments are {', '.join(it.name for it in assignments)}.")
     return word.upper()
 
 
@@ -217,10 +217,10 @@ def _lab_of(stage: str, course: Published | None) -> Lab:
     labs = labs_of(course)
     if course and stage not in course.stages:
         raise UsageError(f"your course has not released a stage {stage}; its stages are {' '.join(course.stages)}. "
-                      f"If it has by now, give the newer {COURSE} with --course.")
+                         f"If it has by now, give the newer {COURSE} with --course.")
     if course and stage not in stages_of(labs):
         raise UsageError(f"{stage} is in neither this version of Raftlab nor your {COURSE}; ask your instructor to "
-                      "publish the course with this version.")
+                         "publish the course with this version.")
     return lab_of(stage, labs)
 
 
@@ -311,7 +311,7 @@ def _copy_code(folder: Path, files: Files, record: Record) -> None:
     different = [path for path in present if read_text(folder / path) != files[path]]
     if different and unfinished_stage(folder) != record.stage:
         raise UsageError(f"{folder / different[0]} exists already, and Raftlab does not overwrite it. "
-                      "Name a new folder; --from copies your work there.")
+                         "Name a new folder; --from copies your work there.")
     if different:
         say(f"resuming an interrupted command, with its copies of {', '.join(different[:MOST_NAMES])}.")
     write_files(folder, {path: text for path, text in files.items() if path not in present})

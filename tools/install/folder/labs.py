@@ -45,12 +45,12 @@ def labs_of(course: Published | None) -> list[Lab]:
         is_taken = folder in RESERVED_FOLDERS or (ROOT / folder).exists() or (ROOT / "tests" / folder).exists()
         if is_taken or any(other.name == own.name for other in labs):
             raise UsageError(f"the lab {own.name} in {PUBLISHED} has a name or a folder ({folder}/) that this version of "
-                          "Raftlab uses itself; install the version that your course uses.")
+                             "Raftlab uses itself; install the version that your course uses.")
         labs.append(own)
     for lab in labs:
         if lacking := set(lab.builds_on) - {other.folder for other in labs}:
             raise UsageError(f"the lab {lab.name} in {PUBLISHED} builds on {min(lacking)}/, which this version of Raftlab "
-                          "lacks; install the version that your course uses.")
+                             "lacks; install the version that your course uses.")
     return sorted(labs, key=lambda lab: lab.name)
 
 

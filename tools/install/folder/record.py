@@ -13,8 +13,8 @@ from pathlib import Path
 from handout.course.published import LAB_FOLDER, PUBLISHED
 from handout.files import read_text, write_files
 from handout.labs import ROOT, Lab, load_labs
-from handout.usage_error import UsageError
 from handout.records import SKELETON_KIND, are_digests, has_shape, read_json
+from handout.usage_error import UsageError
 
 RECORD = "raftlab.json"
 SCHEMA = "raftlab-folder-1"
@@ -82,7 +82,7 @@ def read_record(folder: Path) -> Record:
     if schema != SCHEMA and re.fullmatch(r"raftlab-folder-\d+", schema):
         raise UsageError(f"{folder / RECORD} is from a later version of Raftlab; install that version.")
     raise UsageError(f"{folder / RECORD} is damaged; restore it with git, or delete it and copy your work into a new "
-                  f"folder with `{RAFTLAB} start STAGE NEW --from THIS`.")
+                     f"folder with `{RAFTLAB} start STAGE NEW --from THIS`.")
 
 
 def _has_known_stages(record: Record, folder: Path) -> bool:
@@ -105,13 +105,13 @@ def check_version(record: Record, may_be_older: bool = False) -> None:
         raise _too_new(record.version)
     if record.version != installed and not may_be_older:
         raise UsageError(f"this folder was made for Raftlab {record.version}, and {installed} is installed. "
-                      f"If your course uses {installed}, type `{RAFTLAB} upgrade`: it keeps all your edits. "
-                      f"Otherwise install {record.version}, because tests may differ between versions.")
+                         f"If your course uses {installed}, type `{RAFTLAB} upgrade`: it keeps all your edits. "
+                         f"Otherwise install {record.version}, because tests may differ between versions.")
 
 
 def _too_new(version: str) -> UsageError:
     return UsageError(f"this folder was made for Raftlab {version}, and {installed_version()} is installed. "
-                   "Install the folder's version. Nothing was changed.")
+                      "Install the folder's version. Nothing was changed.")
 
 
 def _numbers_of(version: str) -> list[int]:

@@ -9,8 +9,8 @@ import textwrap
 from pathlib import Path
 
 from handout.labs import ROOT, Lab, lab_of, load_labs
-from handout.usage_error import UsageError
 from handout.step_solution import Step, given_away, listing_of, pieces_by_step, pieces_of_stage, steps_of
+from handout.usage_error import UsageError
 from tools.install.folder.labs import course_in
 from tools.install.folder.record import CLONE, RAFTLAB, STAFF_PACKAGE, read_record
 from tools.launcher.call import Call
@@ -26,7 +26,7 @@ def our_labs() -> list[Lab]:
         return load_labs(CLONE)
     if not STAFF_PACKAGE.is_dir():
         raise UsageError("this installation has no solutions: they come only with a clone of Raftlab, or with the "
-                      "package raftlab-staff.")
+                         "package raftlab-staff.")
     from tools.install.folder.staff import source_of
 
     return load_labs(source_of(STAFF_PACKAGE))

@@ -91,7 +91,7 @@ def _enter(workspace: Workspace, line: CommandLine) -> tuple[Workspace, CommandL
         labs = labs_of(course)
         if record.stage not in stages_of(labs):
             raise UsageError(f"your stage {record.stage} comes with a course, and this folder has no {PUBLISHED} with "
-                          f"that stage; `{RAFTLAB} upgrade --course FILE` restores it.")
+                             f"that stage; `{RAFTLAB} upgrade --course FILE` restores it.")
         refresh(view, folder, record)
     warn_of_unused_files(folder, record, labs)
     workspace = workspace._replace(root=view)
@@ -99,7 +99,7 @@ def _enter(workspace: Workspace, line: CommandLine) -> tuple[Workspace, CommandL
         _check_received(workspace, record, name, course, labs)
     if workspace.has_sanitizer and any(target.endswith("_server") for target in command.targets):
         raise UsageError("the installed Raftlab has sanitizers only for servers in the test's own process, "
-                      "so not for serve, wordcount or --isolated.")
+                         "so not for serve, wordcount or --isolated.")
     if IS_PORTABLE and workspace.preset == "clang":
         raise UsageError("the portable archive has only g++, so leave out --preset clang.")
     if command.records_progress:
@@ -141,7 +141,7 @@ def _check_received(workspace: Workspace, record: Record, word: str, course: Pub
         if course and wanted[0] not in course.stages:
             advice = f"Your copy of the course does not have it either; `{RAFTLAB} upgrade` looks for a newer copy."
         raise UsageError(f"this folder has no {'stage' if name in wanted else 'lab'} {name}; its current stage is "
-                      f"{record.stage}. {advice}")
+                         f"{record.stage}. {advice}")
 
 
 def _supply_from_clone(workspace: Workspace, targets: Sequence[str], program: str) -> None:
@@ -183,7 +183,7 @@ def _to_staff(workspace: Workspace, line: CommandLine) -> NoReturn:
     if STAFF not in workspace.audiences:
         home = f"{CLONE}/lab" if CLONE else "the package raftlab-staff"
         raise UsageError(f"{' '.join([RAFTLAB, line.row.name.split()[0], *line.words])} is a staff command: "
-                      f"it comes with {home}.")
+                         f"it comes with {home}.")
     from tools.install.folder.staff import run_in_source  # no student's command needs this module
 
     run_in_source(STAFF_PACKAGE, workspace, line)

@@ -15,8 +15,8 @@ from pathlib import Path
 from handout.files import Files, bytes_of, read_text
 from handout.labs import ROOT, stages_of
 from handout.layout import name_of, place_of
-from handout.usage_error import FAILED, UsageError, Progress, exit_on_problem
 from handout.site.installers import SHIPPED, archives_of_version
+from handout.usage_error import FAILED, UsageError, Progress, exit_on_problem
 from tools.install.package.secrets import secrets_in_binaries, secrets_in_texts
 from tools.install.package.sources import Sources, shared_files, students_tree
 from tools.launcher.stale_builds import compiler_of_package

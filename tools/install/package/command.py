@@ -33,11 +33,11 @@ def make_packages(call: Call) -> None:
     prefix = _prefix_of(call.line.value("--prefix")) if "--prefix" in call.line.values else None
     if prefix is None and not shutil.which("dpkg-query"):
         raise UsageError("this system has no Debian packages. "
-                      "Install into a folder instead: ./lab package --prefix ~/.local")
+                         "Install into a folder instead: ./lab package --prefix ~/.local")
     has_unpacked_boost = (call.workspace.root / "build/boost").exists()
     if has_unpacked_boost and prefix is None:
         raise UsageError("a Debian package needs Boost 1.81 installed, which conflicts with this machine's Boost. "
-                      "Build it in a container, or use --portable or --prefix.")
+                         "Build it in a container, or use --portable or --prefix.")
     build = call.workspace.provide(["raftlab_package" if has_staff else "raftlab_student_package"]).build
     components = ["raftlab", "student", *(["staff"] if has_staff else [])]
     if prefix is None:

@@ -13,8 +13,8 @@ from handout.commit import LONG_AGO
 from handout.files import read_text, write_files, write_whole
 from handout.labs import ROOT
 from handout.marks import without_marked
-from handout.usage_error import Progress
 from handout.site.installers import ARCHIVE_FOLDER, archive_name
+from handout.usage_error import Progress
 from tools.install.portable.pins import Package, Packages, name_in
 
 _OWN = "libexec/raftlab"
