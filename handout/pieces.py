@@ -14,7 +14,7 @@ Kind = Literal["include", "declaration", "definition", "type", "description", "s
 
 _LINE_END = re.compile(r"[ \t;]*(//[^\n]*|/\*[^\n]*?\*/[ \t]*)?\r?(\n|\Z)")
 _OWN_COMMENT = re.compile(r"^([ \t]*//.*\n)*[ \t]*\Z", re.MULTILINE)
-_LOOSE_COMMENTS = re.compile(r"^([ \t]*(//.*)?\r?\n)*\Z", re.MULTILINE)
+_LOOSE_LINE = re.compile(r"[ \t]*(//.*|\r)?\n")
 
 
 @dataclass(eq=False)
@@ -114,8 +114,18 @@ def _piece(kind: Kind, name: str, path: str, text: str, tokens: list[cxx.Token])
     window = max(0, begin - 2000)
     comment = _OWN_COMMENT.search(text, window, begin)
     begin = comment.start() if comment else begin
-    loose = _LOOSE_COMMENTS.search(text, window, begin)
     rest = _LINE_END.match(text, end)
     end = rest.end() if rest else end
-    return Piece(kind, name, path, begin, end, text[begin:end], loose[0] if loose else "",
+    return Piece(kind, name, path, begin, end, text[begin:end], _loose_lines(text, window, begin),
                  [token.text for token in tokens])
+
+
+def _loose_lines(text: str, window: int, end: int) -> str:
+    """Returns the empty lines and comments before `end`. Going backwards takes linear time, unlike a search."""
+    begin = end
+    while begin > window:
+        line = text.rfind("\n", 0, begin - 1) + 1
+        if line < window or not _LOOSE_LINE.fullmatch(text, line, begin):
+            break
+        begin = line
+    return text[begin:end]
