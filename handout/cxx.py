@@ -21,6 +21,7 @@ OPENERS, CLOSERS = ("(", "[", "{"), (")", "]", "}")
 _MACRO = re.compile(r"[A-Z]+(_[A-Z]+)+")
 _TYPE_WORDS = ("int", "long", "short", "char", "double", "const")
 _NOT_NAMES = ("__attribute__", "alignas", "decltype")
+_DEEPEST = 16  # classes inside each other; a deeper one has no members, because Python limits recursion
 
 
 @dataclass(frozen=True)
@@ -180,7 +181,7 @@ def _read_declaration(tokens: list[Token], prefix: str) -> Declaration:
             break
         if words[at] == "{" and keyword and not found.is_function and not found.body:
             found.body = tokens[at]
-            if keyword != "enum":
+            if keyword != "enum" and prefix.count("::") < _DEEPEST:
                 access = "private" if keyword == "class" else "public"
                 found.members = _read_scope(tokens[at + 1:end], found.name + "::", access)
         at = end + 1

@@ -203,7 +203,7 @@ class Merge:
         if not (mine and mine.found and mine.parent) or mine.found.is_function or mine.kind != "declaration":
             return
         for description in pieces_of(mine.path, self.files[mine.path]):
-            if description.kind == "description" and description.name == mine.parent.name and description.found:
+            if _has_field_list(description) and description.name == mine.parent.name and description.found:
                 tokens, name = description.found.tokens, mine.found.short_name
                 before = [other.name.split("::")[-1] for other in mine.parent.children if other.begin < mine.begin]
                 last = next((token for token in reversed(tokens[4:]) if token.text in before), None)
@@ -271,6 +271,10 @@ def _has_all(twin: Piece, piece: Piece) -> bool:
     members = {child.name for child in twin.children}
     return twin.types() == piece.types() and all(child.name in members for child in piece.children
                                                  if child.place()[0] == "public")
+
+
+def _has_field_list(piece: Piece) -> bool:
+    return piece.kind == "description" and "(" in piece.words and piece.words[-2:] == [")", ")"]
 
 
 def _short_name(piece: Piece) -> str:

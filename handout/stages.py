@@ -133,7 +133,10 @@ class _Source:
         at = self._first_token(line)
         if self.words[at:at + 2] == ["}", "else"] and "{" in self.words[at:]:
             return range(line, self.token_lines[cxx.closer_of(self.tokens, self.words.index("{", at))])
-        end = self._end_of_code(at)
+        try:
+            end = self._end_of_code(at)
+        except RecursionError:
+            raise self.problem(line, "the tag stands in a statement that is nested too deeply") from None
         if end is None or end >= len(self.tokens) or not self._ends_line(end):
             raise self.problem(line, "a tag belongs in the first line of a statement, declaration or list item "
                                      "that has its lines to itself")
