@@ -15,7 +15,7 @@ from fractions import Fraction
 from handout.usage_error import UsageError
 
 QUOTED = re.compile(r"(<!-- limit: ([^>]*?) -->)[^<]*<!-- end -->")
-_FORMULA = re.compile(r"(?:(?P<factor>\d+(?:/[1-9]\d*)?) x )?(?P<id>\S+)(?: \{(?P<at>\d)\})?(?P<if_lower> if lower)?")
+_FORMULA = re.compile(r"(?:(?P<factor>\d{1,9}(?:/[1-9]\d{,8})?) x )?(?P<id>\S+)(?: \{(?P<at>\d)\})?(?P<if_lower> if lower)?")
 _QUANTITY = re.compile(r"(?P<number>[\d.]+(?:e[-+]\d+)?) *(?P<unit>\w*)")
 _SECONDS = {"us": Fraction(1, 10**6), "ms": Fraction(1, 1000), "s": Fraction(1), "min": Fraction(60)}
 # Code and comments may contain a full stop, and a list item or a table cell may end without one.
@@ -57,6 +57,7 @@ def with_limits(page: str, usual: Limits, changed: Limits = {}, off: Collection[
 def _formula_of(words: str, limits: Limits) -> re.Match[str]:
     formula = _FORMULA.fullmatch(words)
     if not formula or int(formula["at"] or 0) >= len(limits.get(formula["id"], [])):
+        words = words.replace("\n", "\\n")
         raise UsageError(f"the marker `limit: {words}` names no limit of a rule; see docs/rules.md.")
     return formula
 

@@ -107,7 +107,7 @@ def _refuse(sentence: str) -> None:
 
 def _rule_of(row: re.Match[str], namespace: str, place: str) -> Rule:
     id_, stage, source, sentence = (string_of(row[key]) for key in ("id", "stage", "source", "sentence"))
-    limits = [_shown(limit.strip(), place) for limit in (row["limits"] or "").split(",") if limit.strip()]
+    limits = [_shown(" ".join(limit.split()), place) for limit in (row["limits"] or "").split(",") if limit.strip()]
     if set(re.findall(r"\{.?\}?|\}", sentence)) != {f"{{{i}}}" for i in range(len(limits))}:
         raise UsageError(f"{place}: the sentence must name each limit as {{0}}, {{1}} or {{2}}, and has no other braces.")
     return Rule(f"{namespace}::{row['name']}", id_, row["verdict"].lower(), stage, source, sentence, limits,
@@ -116,6 +116,8 @@ def _rule_of(row: re.Match[str], namespace: str, place: str) -> Rule:
 
 def _shown(limit: str, place: str) -> str:
     digits = limit.replace("'", "")
+    if re.search(r"\d{20}", digits):  # no int64_t
+        raise UsageError(f"{place}: a limit has too many digits.")
     if digits.isdecimal():
         return shown(digits)
     time = re.fullmatch(r"absl::(\w+)\((\d+)\)", digits)

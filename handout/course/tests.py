@@ -1,6 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """The graded tests, as their sources declare them. So a course is checked without a build."""
 
+import math
 import re
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
@@ -100,11 +101,13 @@ def _declarations(path: str, sources: Files, suites: dict[str, str]) -> Iterator
         elif found["included"]:
             yield from _declarations(found["included"], others, suites)
         else:
-            points = suites.get("LAB_INCLUDED_POINTS") or found["points"].strip()
+            points = suites.get("LAB_INCLUDED_POINTS") or " ".join(found["points"].split())
             yield f"{suites.get(found['suite']) or found['suite']}.{found['name']}", points, found["title"]
 
 
 def _points(path: str, name: str, text: str) -> float:
     if not re.fullmatch(r"\d+\.?\d*|\.\d+", text):
         raise UsageError(f"{path}: write the points of {name} as a plain non-negative number, not as `{text}`.")
+    if math.isinf(float(text)):
+        raise UsageError(f"{path}: the points of {name} have too many digits.")
     return float(text)
