@@ -102,7 +102,7 @@ def _find_variant(name: str, bug: Path, lab: Lab) -> Path:
     retired = lab.root / _RELEASES / lab.folder / "retired"
     for folder in (bug.parent.parent / "variants", ours, retired):
         for suffix in ("", *SUFFIXES):
-            if (folder / (name + suffix)).exists():
+            if os.path.exists(folder / (name + suffix)):  # Path.exists() fails on a long name
                 return folder / (name + suffix)
     raise Misfit(f"it builds on the variant `{name}`, which does not exist.")
 
