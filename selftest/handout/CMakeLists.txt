@@ -5,6 +5,7 @@ set(here ${CMAKE_CURRENT_SOURCE_DIR})
 foreach(name stages merge update progress)
   raftlab_check(handout_${name} ABOUT *${name}.py COMMAND ${python} ${here}/${name}_test.py)
 endforeach()
+raftlab_check(handout_damaged_input ABOUT examples/ten-weeks/course.toml COMMAND ${python} ${here}/damaged_input_test.py)
 if(LAB_SOLUTION)
   raftlab_check(skeletons ABOUT ${graded_tests} handout COMMAND ${python} -m handout check)
   raftlab_check(printed_solutions ABOUT handout ${raftlab_labs} grading/step_solutions.json tools/install/folder

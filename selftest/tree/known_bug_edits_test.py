@@ -4,12 +4,14 @@
 
 import contextlib
 import difflib
+import os
 import re
 import sys
 import tempfile
 import unittest
 from collections import Counter
 from pathlib import Path
+from unittest import mock
 
 sys.dont_write_bytecode = True
 sys.path.append(str(Path(__file__).resolve().parents[2]))
@@ -18,6 +20,7 @@ from grading.known_bugs.outdated import why_outdated  # noqa: E402
 from grading.known_bugs.solutions import mutants_of, solution_of, stored_references, stored_variants  # noqa: E402
 from handout.cxx import comments_of, declarations_of, words_of  # noqa: E402
 from handout.labs import ROOT, lab_in, load_labs  # noqa: E402
+from selftest.damage import check_damaged  # noqa: E402
 
 FILES = {
     "x/x.h": "class X {\n  int Get();\n  int n_ = 0;\n};\n",
@@ -63,6 +66,33 @@ class EditTest(unittest.TestCase):
                 source_after(edits)
 
 
+class DamageTest(unittest.TestCase):
+    def test_a_damaged_file_gives_a_solution_or_names_its_misfit(self):
+        samples = ["Title: t\n\nInclude: <set>\nIn: X::Get\n  if (n_ > 0) {\n-   ++n_;\n+   --n_;  // why\n",
+                   "Title: t\nBuilds on: other\n\n# Why.\nBefore: X::Get\n+ int a = 1;\nAfter: x.h/X::n_\n+ int b;\n",
+                   "In: X\n+ struct Y {\n+   int m = 2;\n+ };\nIn: X::Y::m\n- 2\n+ /* 1 */ 3\n"]
+        lab = lab_in("kvserver")
+
+        def outcome_of(data):
+            path.write_bytes(data)
+            try:
+                solution = solution_of(path, lab, FILES)
+            except Misfit as misfit:
+                self.assertRegex(str(misfit), "any edit|no edit|no line|must begin with|no further lines|"
+                                              "does not declare|several files|this text|bodies|builds on")
+                return "misfit"
+            self.assertEqual(solution.files.keys(), FILES.keys())
+            old, new, named = (set(re.findall(r"\w+", text)) for text in (
+                "".join(solution.base.values()), "".join(solution.files.values()), data.decode(errors="replace")))
+            self.assertLessEqual(old ^ new, named | {"why", "include"})
+            return "solution"
+        with tempfile.TemporaryDirectory() as zoo, mock.patch.dict(os.environ, RAFTLAB_NO_ARCHIVES="1"):
+            path = Path(zoo, "variants/damaged.variant")
+            path.parent.mkdir()
+            path.with_stem("other").write_text("In: X::Get\n+ n_ = 1;\n")
+            check_damaged(samples, 900, outcome_of, "solution", "misfit")
+
+
 class FileTest(unittest.TestCase):
     BUG = "Title: t\n\nIn: Raft::GetState\n+ Wrong();\n"
 
@@ -86,6 +116,10 @@ class FileTest(unittest.TestCase):
             variant = solution_of(lab.root / folder, lab, {}).files
             self.assertEqual({path: text.replace("  Wrong();\n", "") for path, text in files.items()}, variant)
             self.assertNotEqual(files, variant)
+
+    def test_no_variant_has_a_name_that_is_too_long_for_a_file(self):
+        with self.assertRaisesRegex(Misfit, "which does not exist"):
+            self.files_of("a.bug", f"Builds on: {'a' * 300}\n{self.BUG}".encode())
 
     def test_an_edit_of_an_earlier_reference_still_fits(self):
         files = self.files_of("a.bug", b"Title: t\n\nIn: Raft::StartElectionNow\n- BecomeCandidate();\n+ Wrong();\n")
