@@ -17,6 +17,7 @@ from pathlib import Path
 from handout.labs import ROOT
 from handout.machine import plain_locale
 from handout.usage_error import fitted
+from selftest.damage import check_damaged
 from tools.launcher.first_error import WithoutOverloads, first_error
 
 LIBRARY = """template <class T> int Inner(T value) { return value.size; }
@@ -107,6 +108,39 @@ class FirstError(unittest.TestCase):
         fcntl.ioctl(terminal, termios.TIOCSWINSZ, struct.pack("HHHH", 35, 32, 0, 0))
         self.assertEqual(fitted(text, terminal), text.replace("run ", "run\n"))
         self.assertEqual(fitted(text, io.StringIO()), text)
+
+
+class DamageTest(unittest.TestCase):
+    OUTPUT = """In file included from lab/a.cc:1:
+/usr/include/v.h: In instantiation of 'int F(T) [with T = std::__cxx11::basic_string<char>]':
+lab/a.cc:2:5:   required from here
+/usr/include/v.h:7:3: error: no matching function for call to 'G(int)'
+    7 |   G(1);
+/usr/include/v.h:3:6: note: candidate: 'void G()'
+/usr/include/v.h:3:6: note:   candidate expects 0 arguments, 1 provided
+"""
+
+    def setUp(self):
+        self.own = Path(self.enterContext(tempfile.TemporaryDirectory()), "lab/a.cc")
+        self.own.parent.mkdir()
+        self.own.write_text("#include <v.h>\nint a = F(s);\n")
+
+    def test_a_place_outside_the_file_gets_no_caret(self):
+        for place in ("2:999", f"2:{'9' * 5000}", "9" * 5000):
+            self.assertNotIn("^", "".join(first_error([f"lab/a.cc:{place}: error: no"], [self.own])))
+
+    def test_damaged_output_gives_a_few_short_lines_or_none(self):
+        def outcome_of(data):
+            output = data.decode(errors="replace").splitlines()
+            summary = first_error(output, [self.own])
+            self.assertLessEqual(len(summary), 6)
+            self.assertLess(max(map(len, summary), default=0), 1000)
+            brief, rest = WithoutOverloads([self.own]), iter(output)
+            shown = [kept for line in output for kept in brief.take(line)] + brief.take_rest()
+            self.assertTrue(all(line in rest for line in shown))  # `in` advances the iterator
+            self.assertEqual(brief.has_omitted, shown != output)
+            return "error" if summary else "none"
+        check_damaged([self.OUTPUT, "lab/a.cc:2:9: error: use of undeclared 'F'\n"], 600, outcome_of, "error", "none")
 
 
 if __name__ == "__main__":

@@ -167,7 +167,7 @@ def _own_place(text: str, own_files: Sequence[Path]) -> _Place | None:
     """The path may be relative, or lead through a folder's view. So its last two parts are enough for a match."""
     for file in sorted(own_files, key=lambda file: str(file) not in text):
         ending = re.escape(f"{file.parent.name}/{file.name}")
-        if found := re.search(rf"(?:^|[/ ]){ending}:(\d+)(?::(\d+))?", text):
+        if found := re.search(rf"(?:^|[/ ]){ending}:(\d{{1,9}})(?::(\d{{1,9}}))?\b", text):
             return _Place(file, int(found[1]), int(found[2] or 0))
     return None
 
@@ -179,6 +179,6 @@ def _quote(place: _Place) -> list[str]:
         return []
     quote = [f"{place.line:5} | {code}"]
     # The compilers count tabs and wide characters differently.
-    if place.column and code.isascii() and "\t" not in code:
+    if 0 < place.column <= len(code) + 1 and code.isascii() and "\t" not in code:
         quote.append(f"{'':5} | {'^':>{place.column}}")
     return quote
