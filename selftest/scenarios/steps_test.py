@@ -4,9 +4,11 @@
 
 import re
 import unittest
+from collections import Counter
 
 from handout.labs import ROOT
 from handout.own_tests import MOST_SCENARIO_BYTES, SCENARIO_LABS
+from selftest.damage import damaged
 from selftest.scenarios.player import LABS, Player, rows_of
 
 RAFT = Player("raft")
@@ -86,6 +88,22 @@ class Format(unittest.TestCase):
             "heal\nservers 5": ":2: `servers` belongs before the first step",
             b"\0\1\xff": "plain text",
             b"title caf\xe9\nhael": "Did you mean `heal`?"})
+
+    def test_a_damaged_file_is_played_or_gets_one_sentence(self):
+        texts = list(damaged([
+            'play 1\nlab 2D\ntitle Café\nservers 3\noption snapshots\nseed 7 strategy pct\nsay One.\nheal  # why\n',
+            'elect n0\nsubmit n0 "a#1"\ncut n2 | n0\nreplicate n0\nrun 20 ms\nexpect applied "a#1" on n1\n',
+            'timeout n1\ndeliver n1->n2\ndrop all\ncrash n0\nstop if leader n1 "It leads."\nexpect not leader n2\n',
+            "from Raft2A.ReElection seed 1 at 0.1s strategy mix\nheal\n"], 200))
+        outcomes = Counter()
+        for text, run in zip(texts, RAFT.run(texts), strict=True):
+            outcome = "pass" if run["verdict"] == "pass" else run["rule"]["id"]
+            outcomes[outcome] += 1
+            with self.subTest(text[:300]):
+                self.assertRegex(outcome, r"^pass$|^play\.")
+                if outcome == "play.format":
+                    self.assertRegex(run["message"], r"\As\d+\.play(:\d+)?: .{10,1500}\Z")
+        self.assertGreaterEqual(min(outcomes["pass"], outcomes["play.format"]), 20, outcomes)
 
     def test_the_header_names_exactly_the_stages_of_the_manifest(self):
         playable = [lab for lab in LABS.values() if (lab.home / "tests" / lab.folder / "play").is_dir()]
