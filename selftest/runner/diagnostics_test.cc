@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "runner/solution/tool_runs.h"
+#include "selftest/damage.h"
 
 namespace runner {
 namespace {
@@ -13,6 +14,21 @@ TEST(Diagnostics, TheOutputEndsWithTheFirstErrorAndItsCode) {
   const std::string first =
       "a.cc: In function 'f':\na.cc:3:9: error: no match\n    3 | a ? b : c\n";
   EXPECT_EQ(UpToFirstError(first + "b.h:1:1: note: candidate\na.cc:4:1: error: more\n"), first);
+}
+
+TEST(Diagnostics, DamagedOutputKeepsItsFirstError) {
+  const std::string output =
+      "a.cc:2:7: warning: unused [-Wunused]\na.cc:3:9: error: no match\n    3 | a ? b : c\n"
+      "./b.h:1:1: note: candidate\n";
+  selftest::CheckDamaged({output}, 2000, [](const std::string& text) {
+    EXPECT_EQ(FirstError(UpToFirstError(text)), FirstError(text));
+    EXPECT_EQ(selftest::LinesIn(ForStudent(text, "unit.cc", "top")), selftest::LinesIn(text));
+    const auto own_path = [](const std::string& path) { return path == "a.cc" ? path : ""; };
+    for (const std::string& warning : WarningLines(text, own_path)) {
+      EXPECT_TRUE(warning.starts_with("a.cc:")) << warning;
+    }
+    return FirstError(text).has_value();
+  });
 }
 
 TEST(MachineTrouble, EachComplaintHasOneCause) {

@@ -7,6 +7,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "selftest/damage.h"
+
 namespace runner {
 namespace {
 
@@ -141,6 +143,28 @@ TEST(HistoryJson, TheFirstLineNamesTheModel) {
   EXPECT_EQ(ModelOfHistory(std::string("\n") + kLegal), "kv");
   EXPECT_EQ(ModelOfHistory(""), std::nullopt);
   EXPECT_EQ(ModelOfHistory("{\"schema\":\"other\",\"model\":\"kv\"}"), std::nullopt);
+}
+
+// Whatever is read can be written, and read again.
+template <typename M>
+bool IsReadSoundly(const std::string& text) {
+  const auto file = ParseHistory<M>(text);
+  if (!file.ok()) return false;
+  EXPECT_EQ(file->lines.size(), file->history.size());
+  for (const auto& op : file->history) EXPECT_LE(op.call_ns, op.return_ns.value_or(op.call_ns));
+  const auto again = ParseHistory<M>(FormatHistory<M>(file->history, file->bands));
+  EXPECT_TRUE(again.ok() && again->history == file->history && again->bands == file->bands);
+  return true;
+}
+
+TEST(HistoryJson, ADamagedFileIsReadSoundlyOrNotAtAll) {
+  selftest::CheckDamaged({kLegal + std::string(R"({"band":"cut","begin":240,"end":310})")}, 1000,
+                         IsReadSoundly<lin::KvModel>);
+  selftest::CheckDamaged(
+      {R"({"client":1,"call":5,"return":6,"steps":[["check","x","1"],["get","y"]],"refused_by":0,"seen":["2"]}
+{"client":2,"call":7,"return":9,"steps":[["put","x","1"],["get","y"]],"refused_by":null,"seen":[""]}
+)"},
+      1000, IsReadSoundly<lin::TransactionModel>);
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/str_cat.h"
+#include "selftest/damage.h"
 
 namespace runner {
 namespace {
@@ -106,6 +107,66 @@ TEST(Linearize, WhatIsWrongIsSaid) {
   EXPECT_EQ(
       WhyNot("", "yaml", "kv"),
       "there is no format yaml; the formats are json, plain, edn, jepsen-log and porcupine-log.");
+}
+
+// A verdict with its page, or one short line that says where the file is wrong.
+bool GetsAVerdict(const std::string& text) {
+  const auto result = Linearize("h", text, "", "", {.max_steps = 10'000, .wants_order = true});
+  if (result.ok()) {
+    EXPECT_THAT(result->text, testing::StartsWith(std::string(lin::VerdictName(result->verdict))));
+    EXPECT_THAT(result->html, HasSubstr("</html>"));
+    return true;
+  }
+  const std::string sentence(result.status().message());
+  EXPECT_TRUE(absl::IsInvalidArgument(result.status()));
+  EXPECT_LT(sentence.size(), 500u);
+  EXPECT_THAT(sentence.substr(0, 500),
+              testing::MatchesRegex("(h: line [0-9]+: |h names no model|h is in UTF-16|"
+                                    "there is no model )[^\n]*\\."));
+  return false;
+}
+
+TEST(Linearize, DamagedPlainFilesGetAVerdictOrASentence) {
+  selftest::CheckDamaged(
+      {kIllegal,
+       "model versioned-kv\n1 5 6 put x v 0 ok\n1 7 8 get x ok v 1\n2 9 - put x \"\\xff\" 1\n",
+       "model register\n1 1 2 write 8\n2 3 6 cas 8 9 true\n1 5 7 read 9\nband 2 - cut\n",
+       "model counter\n1 1 2 add 2 -\n2 3 4 add 5 7\n1 5 6 read 7\n",
+       "model queue\n1 1 2 enqueue 2\n1 3 4 dequeue 2\n2 5 6 dequeue -\n",
+       "model lock\n1 1 2 acquire 1\n2 3 4 try_acquire 2 false\n1 5 6 release 1 true\n"},
+      900, GetsAVerdict);
+}
+
+TEST(Linearize, DamagedJsonFilesGetAVerdictOrASentence) {
+  selftest::CheckDamaged({R"({"schema":"raftlab-history-1","model":"kv"}
+{"client":1,"call":1,"return":2,"op":"append","key":"x","value":{"base64":"/w=="}}
+{"client":3,"call":3,"return":4,"op":"get","key":"x","output":"\u00e4"}
+{"band":"cut","begin":2,"end":3}
+)",
+                          R"({"schema":"raftlab-history-1","model":"transactions"}
+{"client":1,"call":5,"return":6,"steps":[["check","x","1"],["get","y"]],"refused_by":0,"seen":[""]}
+{"client":2,"call":7,"return":9,"steps":[["put","x","1"],["get","x"]],"refused_by":null,"seen":["1"]}
+)"},
+                         600, GetsAVerdict);
+}
+
+TEST(Linearize, DamagedJepsenFilesGetAVerdictOrASentence) {
+  selftest::CheckDamaged({R"([{:process 0, :type :invoke, :f :cas, :value [1 [nil "\u00e4"]]} ; why
+#jepsen.history.Op{:process 0, :type :ok, :f :cas, :value [1 [nil "\u00e4"]], :time 12}
+{:process :nemesis, :type :info, :f :start, :value #{\a #_2 (3.5)}}
+{:process 1, :type :invoke, :f :read, :value [1 nil]}
+{:process 1, :type :ok, :f :read, :value [1 {:a 2}]}])",
+                          R"({:process 0, :type :invoke, :f :append, :key "4", :value "x 1"}
+{:process 0, :type :ok, :f :append, :key "4", :value "x 1"}
+{:process 1, :type :invoke, :f :get, :key "4", :value nil}
+{:process 1, :type :ok, :f :get, :key "4", :value "x 1"}
+)",
+                          R"(INFO  jepsen.util - 4 :invoke :cas [7 8]
+INFO  jepsen.util - 4 :info :cas :timed-out
+INFO  jepsen.util - 3 :invoke :read nil
+INFO  jepsen.util - 3 :ok :read 8
+)"},
+                         600, GetsAVerdict);
 }
 
 }  // namespace

@@ -6,6 +6,8 @@
 #include "gtest/gtest.h"
 #include "runner/feedback/story_warnings.h"
 #include "runner/guide/defined_functions.h"
+#include "runner/solution/tokens.h"
+#include "selftest/damage.h"
 
 namespace runner {
 namespace {
@@ -101,6 +103,27 @@ void Unfinished() { if ()");
                                              "Toy::Toy 13-15", "Toy::~Toy 16-16", "Make 18-18",
                                              "operator< 19-19", "Unfinished 20-20"}));
   EXPECT_NE(file.rest.find("kHook"), file.rest.npos);
+}
+
+TEST(DefinedFunctions, EachTokenOfADamagedFileIsInOnePlace) {
+  const std::string code =
+      "#define A(x) \\\n {x}\nstruct B { bool operator()(int) { return '}'; } };\n" +
+      kStubs.at("toy/toy.cc");
+  selftest::CheckDamaged({code}, 1000, [](const std::string& text) {
+    const FileCode file = SplitIntoFunctions(text);
+    size_t bytes = file.rest.size();
+    int line = 1;
+    for (const DefinedFunction& function : file.functions) {
+      EXPECT_FALSE(function.name.empty());
+      EXPECT_LE(line, function.first_line);
+      EXPECT_LE(function.first_line, function.last_line);
+      line = function.last_line;
+      bytes += function.code.size();
+    }
+    EXPECT_LE(line, selftest::LinesIn(text));
+    EXPECT_EQ(bytes, BareCode(text).size());
+    return file.functions.size() == 4;
+  });
 }
 
 TEST(StoryWarnings, OnlyThoseInAFunctionOfTheStoryArePrinted) {

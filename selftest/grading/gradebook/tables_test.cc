@@ -2,18 +2,22 @@
 //
 // Tables, numbers and times in the forms in which people and spreadsheets save them.
 
+#include <cmath>
 #include <cstdlib>
 #include <string>
+#include <utility>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/time/time.h"
 #include "grading/tables/numbers.h"
 #include "grading/tables/table.h"
 #include "grading/tables/times.h"
+#include "selftest/damage.h"
 
 namespace grading {
 namespace {
@@ -198,6 +202,72 @@ TEST(TextTest, NamesKeepTheirScript) {
   EXPECT_EQ(SafeName("Bru\u0308ck, Jürgen/陈大文 अनु"), "Brück__Jürgen_陈大文_अनु");
   EXPECT_EQ(SafeName("-rf \u202E\x1b"), "_-rf___");
   EXPECT_EQ(KeyOf("ÖZ-Ay, Straße"), "özaystrasse");
+}
+
+bool IsOneShortLine(absl::string_view sentence) {
+  return sentence.size() < 500 && sentence.find_first_of("\r\n") == sentence.npos;
+}
+
+TEST(TableTest, ADamagedTableHasWholeRowsOrOneSentence) {
+  const TableForm form = {.columns = {{"full name"}, {"id"}},
+                          .wanted = "a name",
+                          .free_text = {"comment"},
+                          .implied_header = {"full name", "id", "comment"}};
+  const std::vector<std::string> samples = {
+      "Autumn\nfull name,id,comment\n\"Brück, \"\"J\"\"\",=\"071\",late, but ill\n# no\nAda,'8,\n",
+      "\uFEFFsep=;\r\nFull Name;ID\r\nAda;7\r\n;\r\n\"B\r\nob\";8\r\n",
+      "Ada|7|ill|0123456789ab\rBr\374ck|8\r",
+      Wide(u"\uFEFFfull name\tid\r\nBrück\t071\r\n", false)};
+  selftest::CheckDamaged(samples, 600, [&](const std::string& bytes) {
+    const auto table = ParseTable(bytes, "t.csv", form);
+    if (!table.ok()) {
+      EXPECT_TRUE(absl::IsInvalidArgument(table.status()));
+      EXPECT_TRUE(IsOneShortLine(table.status().message())) << table.status();
+      EXPECT_TRUE(absl::StartsWith(table.status().message(), "t.csv")) << table.status();
+      return false;
+    }
+    int line = 0;
+    for (const TableRow& row : table->rows) {
+      EXPECT_LT(std::exchange(line, row.line), row.line);
+      EXPECT_EQ(row.cells.size(), table->titles.size());
+      EXPECT_EQ(row.saved.size(), table->titles.size());
+      EXPECT_TRUE(DecodeText(absl::StrJoin(row.cells, ",")).is_unicode);
+    }
+    for (const std::string& remark : TextsOf(table->remarks)) {
+      EXPECT_TRUE(IsOneShortLine(remark)) << remark;
+    }
+    return true;
+  });
+}
+
+TEST(NumberTest, ADamagedNumberIsFiniteOrNothing) {
+  selftest::CheckDamaged({"-2.5", "(1.000,50)", "+1'000.5", "\u22121.0005E+03"}, 1000,
+                         [](const std::string& text) {
+                           const std::optional<double> number = ParseNumber(text);
+                           EXPECT_TRUE(std::isfinite(number.value_or(0)));
+                           return number.has_value();
+                         });
+}
+
+TEST(TimeTest, ADamagedTimeIsAShortSpanOrOneSentence) {
+  const std::vector<std::string> samples = {
+      "2026-10-13T23:59:30+02:00",  "13.10.2026 23:59 Europe/Berlin",
+      "10/13/26 11:59 p.m. AoE",    "Tue Oct 13 16:59:00 2026 -0700",
+      "Dienstag, 13. Oktober 2026", "2026年10月13日 下午11:59",
+      "@1791935940 +0200"};
+  selftest::CheckDamaged(samples, 2000, [](const std::string& text) {
+    const auto span = ParseTime(text, OrderOfDates({text}));
+    if (!span.ok()) {
+      EXPECT_TRUE(IsOneShortLine(span.status().message())) << span.status();
+      EXPECT_TRUE(absl::EndsWith(span.status().message(), "as in 2026-10-01 23:59"));
+      return false;
+    }
+    constexpr int64_t kLongestDay = int64_t{25} * 60 * 60;
+    EXPECT_LE(span->first_second, span->last_second);
+    EXPECT_LT(span->last_second - span->first_second, kLongestDay);
+    EXPECT_GT(span->first_second, -kLongestDay);
+    return true;
+  });
 }
 
 }  // namespace

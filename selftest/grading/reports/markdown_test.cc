@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_split.h"
 #include "runner/documents/document_pictures.h"
+#include "selftest/damage.h"
 
 namespace grading {
 namespace {
@@ -78,6 +79,21 @@ TEST(MarkdownTest, ALongOrdinaryDocumentIsFormatted) {
   EXPECT_THAT(
       Formatted(Repeated("Some *words* and `code`.\n\n| a | b |\n|---|---|\n| 1 | 2 |\n\n", 1500)),
       HasSubstr("<em>words</em>"));
+}
+
+TEST(MarkdownTest, ADamagedDocumentHasFewAndShortReferences) {
+  const std::string document =
+      "![a](<my%20a.png> \"A\")\n\n> <img src='b(1).svg?x'>\n\nSee c.gif.\n";
+  selftest::CheckDamaged({document}, 200, [](const std::string& text) {
+    const std::vector<PictureReference> found = FindPictureReferences(text, 3);
+    EXPECT_LE(found.size(), 3u);
+    for (const PictureReference& it : found) {
+      EXPECT_TRUE(!it.target.empty() && it.target.size() <= 300) << it.target;
+      EXPECT_EQ(it.target.find('\0'), it.target.npos);
+      EXPECT_GE(it.line, 1);
+    }
+    return found.size() == 3;
+  });
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "selftest/damage.h"
 
 namespace grading {
 namespace {
@@ -151,6 +152,28 @@ TEST(MutantTest, ASampleIsDrawnByAWord) {
     for (const Mutant& mutant : SampleOf(zoo, absl::StrCat(day))) drawn.insert(mutant.name);
   }
   EXPECT_EQ(drawn.size(), zoo.size());
+}
+
+TEST(MutantTest, ADamagedHeaderIsCompleteOrSaysWhatIsWrong) {
+  const std::string full = "Witness: Raft2A.Votes 17\nReported as: a.b, c\n" + std::string(kBug);
+  selftest::CheckDamaged({kBug, full}, 3000, [](const std::string& text) {
+    Mutant mutant = ParseMutant("E2_vote", text, SomeLab());
+    if (!mutant.wrong.empty()) {
+      EXPECT_THAT(mutant.wrong,
+                  testing::AnyOf(testing::StartsWith("its header has "), HasSubstr(" must be ")));
+      EXPECT_EQ(selftest::LinesIn(mutant.wrong), 1);
+      return false;
+    }
+    EXPECT_FALSE(mutant.number.empty() || mutant.title.empty() || mutant.rule.empty());
+    EXPECT_THAT(mutant.hard, testing::AnyOf(1, 2, 3));
+    EXPECT_THAT(mutant.stage, testing::AnyOf("2A", "2B"));
+    // A new witness changes no other field, except the test that it may stand for.
+    mutant.witness = {.test = "Raft2A.Other", .seed = 3};
+    const Mutant again = ParseMutant("E2_vote", WithWitness(text, mutant.witness), SomeLab());
+    mutant.killed_by = again.killed_by;
+    EXPECT_TRUE(again == mutant) << again.wrong;
+    return true;
+  });
 }
 
 }  // namespace

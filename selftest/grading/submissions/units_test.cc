@@ -8,8 +8,11 @@
 #include <gtest/gtest.h>
 
 #include "grading/model/runner_names.h"
+#include "grading/submissions/source_text.h"
 #include "runner/labs.h"
+#include "runner/solution/tokens.h"
 #include "runner/system/files.h"
+#include "selftest/damage.h"
 
 namespace grading {
 namespace {
@@ -84,6 +87,57 @@ TEST(UnitsTest, AnyTextHasAnOutline) {
       EXPECT_LE(OutlineOf(text.substr(begin, size)).words.size(), size);
     }
   }
+}
+
+constexpr char kToDamage[] = R"cc(#include "raft/a.h"  // why
+#if __has_include(<b c.h>)
+#define TWICE(x) \
+                                    x;             \
+                                    x
+#endif
+                                  namespace raft {
+                                  namespace {
+                                  enum E { kA = 1'000, kB };
+                                  }
+                                  template <class T = std::map<int, int>>
+                                  struct Box final : Base<T> {
+                                    bool operator<(Box) const;
+                                  };
+                                  /* { */ auto kText = R"x(")x"
+                                                       "\"{";
+                                  Raft::Raft(int me) : me_{me}, c_('}') {
+                                    Go([&] { ++n_; });
+                                  }
+                                  Raft::~Raft() {}
+                                  }  // namespace raft
+)cc";
+
+TEST(UnitsTest, TheOutlineOfADamagedFileHasOnlyItsWords) {
+  selftest::CheckDamaged({kToDamage}, 600, [](const std::string& text) {
+    for (const std::string& token : runner::TokensOf(text)) EXPECT_FALSE(token.empty());
+    const Outline outline = OutlineOf(text);
+    for (const std::string& word : outline.words) EXPECT_NE(text.find(word), text.npos) << word;
+    EXPECT_LE(std::ssize(outline.includes), std::ranges::count(text, '#'));
+    EXPECT_TRUE(outline.words.empty() || runner::IsPartOf(text, text));
+    return outline.defines_members;
+  });
+}
+
+TEST(UnitsTest, OnlyTheIncludedPathsOfADamagedFileAreReplaced) {
+  selftest::CheckDamaged({kToDamage}, 600, [](const std::string& text) {
+    size_t paths = 0;
+    const auto longer = [&](const std::string& path) {
+      ++paths;
+      return "@@" + path;
+    };
+    const auto shorter = [](const std::string& path) { return path.substr(2); };
+    const std::string changed = WithIncludes(text, longer);
+    EXPECT_EQ(changed.size(), text.size() + 2 * paths);
+    EXPECT_TRUE(WithIncludes(changed, shorter) == text);
+    EXPECT_EQ(CodeOf("// A comment.\n;" + text), CodeOf(";" + text));
+    EXPECT_FALSE(IsOfOtherNamespace(text + "\nnamespace mine {", "mine"));
+    return paths > 0;
+  });
 }
 
 // Otherwise a class that follows the skeleton is twice as expensive to compile.
