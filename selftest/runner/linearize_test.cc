@@ -109,6 +109,13 @@ TEST(Linearize, WhatIsWrongIsSaid) {
       "there is no format yaml; the formats are json, plain, edn, jepsen-log and porcupine-log.");
 }
 
+TEST(Linearize, AWrongWordIsQuotedOnOneShortLine) {
+  EXPECT_THAT(WhyNot("model " + std::string(999, 'k'), "", ""),
+              HasSubstr("no model " + std::string(60, 'k') + "..."));
+  EXPECT_THAT(WhyNot(R"(1 2 3 put x 1 "a\nb\0")", "", "kv"),
+              HasSubstr("\"a b\uFFFD\" is an extra"));
+}
+
 // A verdict with its page, or one short line that says where the file is wrong.
 bool GetsAVerdict(const std::string& text) {
   const auto result = Linearize("h", text, "", "", {.max_steps = 10'000, .wants_order = true});

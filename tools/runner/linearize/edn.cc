@@ -44,11 +44,6 @@ std::string Edn::Text() const {
   return absl::StrCat(kind == Kind::kSet ? "#{" : "{", absl::StrJoin(texts, " "), "}");
 }
 
-std::string Shortened(const std::string& text) {
-  constexpr size_t kMostBytes = 60;
-  return text.size() <= kMostBytes ? text : text.substr(0, kMostBytes) + "...";
-}
-
 absl::StatusOr<Edn> EdnReader::Read() {
   elements_ = 0;
   Edn element = ReadElement(0);

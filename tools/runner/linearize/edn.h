@@ -34,9 +34,6 @@ struct Edn {
   std::string Text() const;
 };
 
-// The beginning of a text that may be very long, for a message.
-std::string Shortened(const std::string& text);
-
 class EdnReader {
  public:
   explicit EdnReader(std::string_view text, int line = 1) : rest_(text), line_(line) {}

@@ -13,6 +13,7 @@
 #include "linearizability/simple_models.h"
 #include "linearizability/transactions/transaction_model.h"
 #include "linearizability/versioned_kv_model.h"
+#include "runner/system/plain_text.h"
 
 namespace runner {
 
@@ -62,6 +63,14 @@ template <>
 inline constexpr std::initializer_list<const char*>
     kNamesOf<linearizability::TransactionStep::Kind> = {"get", "put", "append", "check"};
 
+// The beginning of any text from a file, for a message of one line.
+inline std::string Shortened(const std::string& text) {
+  constexpr size_t kMostBytes = 60;
+  std::string shown = PlainText(text.substr(0, kMostBytes));
+  std::ranges::replace(shown, '\n', ' ');
+  return text.size() <= kMostBytes ? shown : shown + "...";
+}
+
 // The base of a reader. It remembers the first error in its line.
 class FieldReader {
  protected:
@@ -72,7 +81,7 @@ class FieldReader {
     value = static_cast<Enum>(found - kNamesOf<Enum>.begin());
   }
   void Wrong(const std::string& key, const char* what) {
-    if (wrong_.empty()) wrong_ = "\"" + key + "\" " + what;
+    if (wrong_.empty()) wrong_ = "\"" + Shortened(key) + "\" " + what;
   }
 
   std::string wrong_;

@@ -188,7 +188,7 @@ absl::StatusOr<Linearization> LinearizeOurs(const std::string& file, std::string
       result = WrongFile(file, parsed.status(), is_json ? "json" : "plain");
     }
   });
-  if (!is_known) return NoModel(absl::StrCat("there is no model ", name, "."));
+  if (!is_known) return NoModel(absl::StrCat("there is no model ", Shortened(name), "."));
   return *std::move(result);
 }
 
