@@ -1,6 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Runs a course's tests in a test program, by the lines of tests/harness/run_record.h."""
 
+import base64
 import json
 import os
 import subprocess
@@ -12,7 +13,7 @@ from handout.course.judged_by import versions_of_tests
 from handout.course.limits import limits_by_stage, stages_to_try
 from handout.course.model import Course
 from handout.course.site import sources_of
-from handout.files import read_text, sha256_of, write_whole
+from handout.files import as_unicode, read_text, sha256_of, text_of, write_whole
 from handout.machine import LIMITS, RUN_BYTES, jobs_that_fit
 from handout.usage_error import UsageError, counted
 
@@ -40,8 +41,13 @@ def run_tests(course: Course, program: Path, tests: list[str], seeds: Iterable[i
     answers = {answer["id"]: answer["run"] for answer in map(json.loads, filter(None, done.stdout.split("\n")))}
     if len(answers) < len(pairs):
         raise UsageError(f"{program} exited early, with exit code {done.returncode}: {done.stderr[-500:]}")
-    return [Run(*pair, answers[number]["verdict"], answers[number]["message"], answers[number]["rule"]["id"])
+    return [Run(*pair, answers[number]["verdict"], readable(answers[number]["message"]), answers[number]["rule"]["id"])
             for number, pair in enumerate(pairs)]
+
+
+def readable(message: str | dict[str, str]) -> str:
+    """A message may quote bytes that are not UTF-8, as from a scenario. A run's record has it in base64 then."""
+    return message if isinstance(message, str) else as_unicode(text_of(base64.b64decode(message["base64"])))
 
 
 def failure_of_reference(course: Course, build: Path, stages: list[str]) -> str:

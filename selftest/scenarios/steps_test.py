@@ -6,6 +6,7 @@ import re
 import unittest
 from collections import Counter
 
+from handout.course.runs import readable
 from handout.labs import ROOT
 from handout.own_tests import MOST_SCENARIO_BYTES, SCENARIO_LABS
 from selftest.damage import damaged
@@ -89,6 +90,9 @@ class Format(unittest.TestCase):
             b"\0\1\xff": "plain text",
             b"title caf\xe9\nhael": "Did you mean `heal`?"})
 
+    def test_a_mistake_may_quote_bytes_that_are_not_utf_8(self):
+        self.assertIn("there is no step `héal`", readable(RAFT.run([b"h\xe9al"])[0]["message"]))
+
     def test_a_damaged_file_is_played_or_gets_one_sentence(self):
         texts = list(damaged([
             'play 1\nlab 2D\ntitle Café\nservers 3\noption snapshots\nseed 7 strategy pct\nsay One.\nheal  # why\n',
@@ -102,7 +106,7 @@ class Format(unittest.TestCase):
             with self.subTest(text[:300]):
                 self.assertRegex(outcome, r"^pass$|^play\.")
                 if outcome == "play.format":
-                    self.assertRegex(run["message"], r"\As\d+\.play(:\d+)?: .{10,1500}\Z")
+                    self.assertRegex(readable(run["message"]), r"\As\d+\.play(:\d+)?: .{10,1500}\Z")
         self.assertGreaterEqual(min(outcomes["pass"], outcomes["play.format"]), 20, outcomes)
 
     def test_the_header_names_exactly_the_stages_of_the_manifest(self):
