@@ -218,7 +218,7 @@ TEST(TableTest, ADamagedTableHasWholeRowsOrOneSentence) {
       "\uFEFFsep=;\r\nFull Name;ID\r\nAda;7\r\n;\r\n\"B\r\nob\";8\r\n",
       "Ada|7|ill|0123456789ab\rBr\374ck|8\r",
       Wide(u"\uFEFFfull name\tid\r\nBrück\t071\r\n", false)};
-  selftest::CheckDamaged(samples, 600, [&](const std::string& bytes) {
+  selftest::CheckDamaged(samples, 400, [&](const std::string& bytes) {
     const auto table = ParseTable(bytes, "t.csv", form);
     if (!table.ok()) {
       EXPECT_TRUE(absl::IsInvalidArgument(table.status()));

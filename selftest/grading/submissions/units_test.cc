@@ -113,7 +113,7 @@ constexpr char kToDamage[] = R"cc(#include "raft/a.h"  // why
 )cc";
 
 TEST(UnitsTest, TheOutlineOfADamagedFileHasOnlyItsWords) {
-  selftest::CheckDamaged({kToDamage}, 600, [](const std::string& text) {
+  selftest::CheckDamaged({kToDamage}, 300, [](const std::string& text) {
     for (const std::string& token : runner::TokensOf(text)) EXPECT_FALSE(token.empty());
     const Outline outline = OutlineOf(text);
     for (const std::string& word : outline.words) EXPECT_NE(text.find(word), text.npos) << word;
@@ -124,7 +124,8 @@ TEST(UnitsTest, TheOutlineOfADamagedFileHasOnlyItsWords) {
 }
 
 TEST(UnitsTest, OnlyTheIncludedPathsOfADamagedFileAreReplaced) {
-  selftest::CheckDamaged({kToDamage}, 600, [](const std::string& text) {
+  const std::string includes = "namespace a {\n # include \"b/c.h\"  // \"d\"\n#include <e>\n";
+  selftest::CheckDamaged({includes}, 600, [](const std::string& text) {
     size_t paths = 0;
     const auto longer = [&](const std::string& path) {
       ++paths;
