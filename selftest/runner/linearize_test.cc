@@ -118,7 +118,8 @@ TEST(Linearize, AWrongWordIsQuotedOnOneShortLine) {
 
 // A verdict with its page, or one short line that says where the file is wrong.
 bool GetsAVerdict(const std::string& text) {
-  const auto result = Linearize("h", text, "", "", {.max_steps = 10'000, .wants_order = true});
+  const lin::Limits limits = {.max_steps = 1000, .max_explain_steps = 1000, .wants_order = true};
+  const auto result = Linearize("h", text, "", "", limits);
   if (result.ok()) {
     EXPECT_THAT(result->text, testing::StartsWith(std::string(lin::VerdictName(result->verdict))));
     EXPECT_THAT(result->html, HasSubstr("</html>"));

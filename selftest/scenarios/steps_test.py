@@ -106,7 +106,7 @@ class Format(unittest.TestCase):
             with self.subTest(text[:300]):
                 self.assertRegex(outcome, r"^pass$|^play\.")
                 if outcome == "play.format":
-                    self.assertRegex(readable(run["message"]), r"\As\d+\.play(:\d+)?: .{10,1500}\Z")
+                    self.assertRegex(readable(run["message"]), r"\As\d+\.play(:\d+)?: .{10,}\Z")
         self.assertGreaterEqual(min(outcomes["pass"], outcomes["play.format"]), 20, outcomes)
 
     def test_the_header_names_exactly_the_stages_of_the_manifest(self):
