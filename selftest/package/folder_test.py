@@ -15,6 +15,7 @@ from installed import BUILD, contents_of
 
 from handout.files import write_files
 from handout.labs import ROOT, load_labs
+from handout.layout import place_of
 from tools.install.package.sources import Sources
 
 
@@ -52,7 +53,7 @@ class FolderTest(course_in_folder.CourseInFolder, evidence.EvidenceInFolder,
 
     def test_a_tree_without_git_installs_the_same_sources(self):
         tree, paths = self.work / "download", Sources(ROOT).paths
-        for path in paths:
+        for path in (place_of(ROOT, name).relative_to(ROOT) for name in paths):
             (tree / path).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(ROOT / path, tree / path, follow_symlinks=False)
         self.assertEqual(set(Sources(tree).paths), set(paths))

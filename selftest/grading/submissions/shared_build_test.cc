@@ -12,6 +12,7 @@
 #include "grading/submissions/compile/shared_files.h"
 #include "grading/submissions/compile/shared_units.h"
 #include "runner/system/process.h"
+#include "runner/system/tree.h"
 #include "selftest/grading/submissions/build_fixture.h"
 
 namespace grading {
@@ -177,7 +178,7 @@ TEST(SharedUnits, AreTheGivenSourcesThatReadNothingOfTheStudent) {
                      .texts = {{"raft/raft.h", ""}}};
   Texts given;
   for (const std::string& path : GivenFiles(input.source_set, RAFTLAB_SOURCE_DIR)) {
-    given[path] = *ReadTextFile(RAFTLAB_SOURCE_DIR "/" + path);
+    given[path] = *ReadTextFile(InTree(RAFTLAB_SOURCE_DIR, path));
   }
   std::vector<std::string> sources;
   for (const auto& [unit, shared] : FindSharedUnits(input, given)) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdio>
+#include <filesystem>
 #include <iterator>
 #include <map>
 #include <set>
@@ -131,7 +132,8 @@ std::vector<std::string> GdbCommand(const Site& site, const Catalog& catalog, co
   for (const std::string& folder :
        {std::string("sim"), lab, tests, tests + "/support",
         tests + "/" + absl::AsciiStrToLower(test.stage), std::string()}) {
-    command.insert(command.end(), {"-d", InTree(site.root, folder)});
+    const std::string place = InTree(site.root, folder);
+    if (std::filesystem::is_directory(place)) command.insert(command.end(), {"-d", place});
   }
   for (const char* line :
        {"set confirm off", "set pagination off", "set print pretty on", "set breakpoint pending on",
