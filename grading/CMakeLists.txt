@@ -49,6 +49,7 @@ file(GLOB sources CONFIGURE_DEPENDS gradebook/*.cc gradebook/*/*.cc)
 raftlab_library(gradebook SOURCES ${sources} DEPS reports submissions Threads::Threads)
 file(GLOB sources CONFIGURE_DEPENDS migrations/*.cc)
 raftlab_library(migrations INTO gradebook SOURCES ${sources})
+set_target_properties(gradebook PROPERTIES UNITY_BUILD_BATCH_SIZE 32)  # as one unit, it needs the most memory of the build
 
 file(GLOB sources CONFIGURE_DEPENDS known_bugs/*.cc)
 list(FILTER sources EXCLUDE REGEX "_host[.]cc$")

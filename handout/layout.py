@@ -22,8 +22,8 @@ _LINK = re.compile(r"(?<=\]\()[\w./+-]+(?=[#)])")  # a relative one, in Markdown
 
 
 def name_of(path: "str | Path") -> str:
-    """`path` begins at the tree's root."""
-    return str(path).removeprefix(f"{ELECTIVES}/")
+    """`path` begins at the tree's root. The folder's guide belongs to no lab, and keeps its path."""
+    return str(path) if str(path) == f"{ELECTIVES}/README.md" else str(path).removeprefix(f"{ELECTIVES}/")
 
 
 def home_of(root: Path, name: str) -> Path:

@@ -15,7 +15,11 @@ endforeach()
 
 # Subjects that several checks are ABOUT (declarations.cmake).
 set(manual README.md ARCHITECTURE.md CONTRIBUTING.md CHANGELOG.md docs)
-list(TRANSFORM raftlab_labs PREPEND tests/ OUTPUT_VARIABLE graded_tests)
+set(graded_tests)
+foreach(lab ${raftlab_labs})
+  file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${${lab}_root}/tests/${lab})
+  list(APPEND graded_tests ${folder})
+endforeach()
 set(the_launcher lab tools/launcher cmake/machine_faults.ini)
 set(class_reports grading/reports selftest/grading/testdata)
 set(run_reports tools/runner/results/report_* tools/runner/results/causes.* tools/runner/results/*_report.*)

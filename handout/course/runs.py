@@ -61,7 +61,7 @@ def failure_of_reference(course: Course, build: Path, stages: list[str]) -> str:
     limits = limits_by_stage(course)
     for test in tests:
         record, version = build / "passed" / test.name, f"{framework} {versions[test.name]} {limits[test.stage]}"
-        program = build / f"{Path(test.path).parent}_tests"
+        program = build / test.program
         # A command builds only the labs that it needs.
         if not program.exists() or (record.exists() and read_text(record) == version):
             continue
@@ -87,7 +87,7 @@ def missed_limit(course: Course, build: Path, stages: list[str], programs: Path 
         record, version = build / "passed" / stage, f"{framework} {limits[stage]} {names}"
         if not tests or (record.exists() and read_text(record) == version):
             continue
-        program = (programs or build) / f"{Path(tests[0].path).parent}_tests"
+        program = (programs or build) / tests[0].program
         runs = run_tests(course, program, names, [1])  # most misses show at once
         if all(run.verdict in ("pass", "skip") for run in runs):
             runs += run_tests(course, program, names, range(2, USUAL_SEEDS + 1))

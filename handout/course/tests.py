@@ -38,6 +38,11 @@ class Test:
         return stage_of(self.name)
 
     @property
+    def program(self) -> str:
+        """Its path in a build folder."""
+        return f"tests/{self.path.split('/')[1]}_tests"
+
+    @property
     def hidden(self) -> bool:
         return self.path.endswith((HIDDEN, HIDDEN_SCENARIO))
 

@@ -8,6 +8,7 @@ from collections.abc import Callable
 from handout.course.tests import declared_tests, our_sources
 from handout.files import read_text
 from handout.labs import ROOT, Lab, load_labs
+from handout.layout import matching
 from handout.manual.commands import commands_text
 from handout.manual.contents import CONTENTS, INDEX
 from handout.manual.parts import LOCK_ANNOTATIONS, Parts, table_of
@@ -69,7 +70,7 @@ def _page_rows() -> str:
 
 
 def _number_of_bugs() -> str:
-    return f"over {(len(list(ROOT.glob('tests/*/known_bugs/*.bug'))) - 1) // 100 * 100:,}"
+    return f"over {(len(matching(ROOT, 'tests/*/known_bugs/*.bug')) - 1) // 100 * 100:,}"
 
 
 def _short_report() -> str:

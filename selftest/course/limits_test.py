@@ -32,7 +32,7 @@ LAB_1, LAB_2 = "1A = 40;1B = 30;1C = 30", "2A = 50;2B = 50"
 
 
 def program_of(test):
-    return Path(os.environ["RAFTLAB_BUILD"], f"{Path(test.path).parent}_tests")
+    return Path(os.environ["RAFTLAB_BUILD"], test.program)
 
 
 class LimitsCase(CourseCase):

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from handout.files import write_files
 from handout.labs import ROOT, load_labs
-from handout.layout import place_of
+from handout.layout import ELECTIVES, read_named
 from handout.leaks import solution_lines
 from handout.manual.links import links_in
 from handout.marks import without_marked
@@ -37,7 +37,7 @@ CONTEXTS = {
 
 
 def section_of(stage):
-    page = without_marked("LAB_GUIDE", stage, place_of(ROOT, f"handout/pages/{stage}.md").read_text())
+    page = without_marked("LAB_GUIDE", stage, read_named(ROOT, f"handout/pages/{stage}.md"))
     return re.search(r"(?ms)^### The essential API\n(.*?)^##", page)[1]
 
 
@@ -72,7 +72,8 @@ class PageApiTest(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder:
             write_files(Path(folder), headers | {"pages.cc": source})
             done = subprocess.run([*sys.argv[1:], "-std=c++20", "-fsyntax-only", "-fno-access-control", "-w",
-                                   f"-I{folder}", f"-I{ROOT}", f"{folder}/pages.cc"], capture_output=True, text=True)
+                                   f"-I{folder}", f"-I{ROOT}", f"-I{ROOT / ELECTIVES}", f"{folder}/pages.cc"],
+                                  capture_output=True, text=True)
         self.assertEqual(done.returncode, 0, done.stderr)
 
 

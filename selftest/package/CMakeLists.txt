@@ -5,7 +5,7 @@ endif()
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 set(python ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR} BUILD=${PROJECT_BINARY_DIR} python3 -B)
 raftlab_check(folder ABOUT tools/launcher/workspace.py tools/launcher/assignments.py tools/launcher/updates.py
-                    tools/launcher/last_runs.py handout/course/published.py handout/pages/2A.md handout/pages/M?.md
+                    tools/launcher/last_runs.py handout/course/published.py handout/pages/2A.md electives/handout/pages/M?.md
                     tools/runner/feedback/report_additions.cc tools/runner/guide/guided_steps.cc ${terminal}
               COMMAND env LAB_NO_PRACTICE=1 ${python} ${here}/folder_test.py)
 if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")  # ./lab start uses that build

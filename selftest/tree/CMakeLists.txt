@@ -18,7 +18,7 @@ raftlab_check(long_run ABOUT selftest/selftest.sh tools/upkeep
 
 raftlab_check(changed ABOUT tools/upkeep COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/changed_test.py ${PROJECT_BINARY_DIR})
 raftlab_check(generate ABOUT handout/pages/make_figures COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/generate_test.py)
-raftlab_check(seed_plan ABOUT tests/*/known_bugs electives/tests/*/known_bugs tests/*/seeds.csv electives/tests/*/seeds.csv tests/*/costs.csv electives/tests/*/costs.csv
+raftlab_check(seed_plan ABOUT tests/*/known_bugs electives/tests/*/known_bugs tests/*/seeds.csv tests/*/costs.csv electives/tests/*/costs.csv
               COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/seed_plan_test.py)
 raftlab_check(step_output ABOUT selftest/step.sh COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/step_output_test.sh)
 
