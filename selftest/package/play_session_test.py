@@ -263,13 +263,14 @@ class Viewer(SessionCase):
             self.tab.call("Emulation.setDeviceMetricsOverride", width=390, height=844, deviceScaleFactor=1, mobile=True)
             self.tab.call("Emulation.setTouchEmulationEnabled", enabled=True, maxTouchPoints=2)
             self.open_picture("", "Raft2B.Backup")
-            zoom, (x, y) = self.tab.value("ui.zoom"), middle_of("#lanes")
-            self.tab.touch(*([(x - spread, y), (x + spread, y)] for spread in (30, 60, 90)))
-            self.assertAlmostEqual(self.tab.value("ui.zoom") / zoom, 3, places=1)
             self.tab.touch([middle_of('[data-key="?"]')])
             self.assertTrue(self.tab.await_value("$('help').open"))
             self.tab.touch([middle_of("#closer button")])
             self.assertTrue(self.tab.await_value("!$('help').open"))
+            # The taps come first, because the browser may swallow a tap that closely follows a gesture.
+            zoom, (x, y) = self.tab.value("ui.zoom"), middle_of("#lanes")
+            self.tab.touch(*([(x - spread, y), (x + spread, y)] for spread in (30, 60, 90)))
+            self.assertAlmostEqual(self.tab.value("ui.zoom") / zoom, 3, places=1)
             self.tab.call("Page.close")
         self.tab.call("Page.bringToFront")
 
