@@ -177,7 +177,7 @@ TEST_F(Logs, AFollowerRefusesAnIndexInsideItsSnapshot) {
 }
 
 TEST_F(Logs, AnEntryOutOfOrderShowsTheDeliveryBeforeIt) {
-  recent_.Applied(0, {.kind = raft::ApplyMsg::Kind::kSnapshot, .index = 9}, now_, /*act=*/7);
+  recent_.Applied(0, {.kind = raft::ApplyMsg::Kind::kSnapshot, .index = 9}, now_, /*traced=*/7);
   const Diagnosis found = DiagnosisOf(failure_state(), sim::FailureOf(raft_rules::kApplyOrder), 0)
                               .value_or(Diagnosis());
   EXPECT_THAT(found.seen, testing::ElementsAre(HasSubstr("a snapshot through index 9")));
