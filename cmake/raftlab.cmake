@@ -119,7 +119,7 @@ function(raftlab_instrument target)
 endfunction()
 
 # raftlab_library(NAME [QUICK|INSTRUMENTED|INTO lower] [SOURCES a.cc...] DEPS targets...): by default from all sources of the
-# current folder. A QUICK library runs faster, and takes longer to compile. The race detector sees the code of a INSTRUMENTED one.
+# current folder. A QUICK library runs faster, and takes longer to compile. The race detector sees the code of an INSTRUMENTED one.
 #
 # Libraries that use the same templates compile faster as one unit. So with INTO, the archive of that lower library gets
 # the code, and NAME is an interface target. It has no DEPS of its own.

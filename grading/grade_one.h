@@ -55,7 +55,7 @@ struct GradingPlan {
 // Does one of the stages need a Raft below its services?
 bool RunsOnRaft(const Catalog& catalog);
 
-// Records a result for each stage of the plan and of `from` (semester/log_records.h). A stored run is reused if
+// Records a result for each stage of the plan and of `from` (gradebook/store/log_records.h). A stored run is reused if
 // it would end as before. Returns false if all these runs have counted already.
 //
 // An error is Cancelled after an interrupt, DeadlineExceeded if the budget has ended before the

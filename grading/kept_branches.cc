@@ -37,7 +37,7 @@ std::optional<GitChoice> LastChoice(const std::string& name, const std::string& 
   for (const LogRecord& record : records) {
     if (record.stage != stage || record.receipts.empty()) continue;
     const Receipt& receipt = record.receipts.front();
-    // With this doubt, HEAD was nobody's choice.
+    // With this review flag, HEAD was nobody's choice.
     const bool is_doubtful = std::ranges::count(receipt.doubts, kOtherBranch, &Finding::kind) > 0;
     if (receipt.commit.empty() || (is_doubtful && receipt.asked == GitChoice())) continue;
     for (const int entry : record.entries) {

@@ -5,13 +5,15 @@ tar would overwrite them, so an update carries them in its plan (update.py).
 """
 
 import contextlib
+import itertools
 import os
 from collections.abc import Collection, Mapping
 from pathlib import Path
 
-from handout.files import Files, read_text, sha256_of, write_files
+from handout.files import CXX_SUFFIXES, Files, read_text, sha256_of, write_files
 from handout.usage_error import say
 
+_FRAMEWORK = ("report/", "sim/", "tests/", "tools/")
 _NEW_VERSIONS = "handout/new"  # a folder with our versions of the files that the student has edited
 
 
@@ -59,6 +61,17 @@ def remove_unedited(root: Path, received: Mapping[str, str]) -> None:
         for folder in Path(name).parents[:-1]:
             with contextlib.suppress(OSError):  # only an empty folder can be removed
                 (root / folder).rmdir()
+
+
+def set_aside_edited_sources(root: Path, gone: Collection[str]) -> None:
+    """A source of the framework may have moved. The build would compile the student's old copy beside the new one."""
+    for name in gone:
+        path = root / name
+        if name.startswith(_FRAMEWORK) and name.endswith(CXX_SUFFIXES) and path.is_file() and not _is_diverted(root, name):
+            aside = next(new for number in itertools.count(1)
+                         if not os.path.lexists(new := path.with_name(path.name + ".old" * number)))
+            path.rename(aside)
+            say(f"Raftlab no longer has {name}, which you have edited. Your version is now {aside.name}.")
 
 
 def _is_diverted(root: Path, name: str) -> bool:

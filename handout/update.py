@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from handout import cxx
-from handout.editable import offer_new_versions, remove_unedited, replace_unedited
+from handout.editable import offer_new_versions, remove_unedited, replace_unedited, set_aside_edited_sources
 from handout.files import (CXX_SUFFIXES, MANIFEST, SOURCE_SUFFIXES, Files, read_text, sha256_of, sums_in,
                            write_files)
 from handout.machine import compiler_jobs
@@ -113,6 +113,7 @@ def _complete(root: Path, plan: Plan) -> None:
     sums = sums_in(manifest) | {path: sha256_of(text) for path, text in plan.editable.items()}
     gone = {path: old for path, old in receipt.sums.items() if path not in sums and path not in plan.edited}
     remove_unedited(root, gone)
+    set_aside_edited_sources(root, gone)
     offer_new_versions(root, replace_unedited(root, plan.editable, plan.programs, receipt.sums))
     changed = merge_skeletons(root, root, plan, receipt)
     write_files(root, {RECEIPT: Receipt(stage, receipt.kinds, receipt.digests, sums).text()})

@@ -273,7 +273,7 @@ bool IsForGradebook(const ExportOptions& options) {
   return options.format == "canvas" || options.format == "moodle" || options.format == "worksheet";
 }
 
-// A row that has released a grade must not count as new for a later submission (semester/decisions.h).
+// A row that has released a grade must not count as new for a later submission (gradebook/policy/decisions.h).
 absl::Status RecordExport(const std::string& out_dir, const Store& store, const Semester& semester,
                           const ExportRecord& record) {
   if (DecisionsJson(semester.decisions) != DecisionsJson(store.decisions)) {

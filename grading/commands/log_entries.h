@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Turns a command into an entry of the log (semester/grading_log.h).
+// Turns a command into an entry of the log (gradebook/store/grading_log.h).
 
 #ifndef RAFTLAB_GRADING_COMMANDS_LOG_ENTRIES_H_
 #define RAFTLAB_GRADING_COMMANDS_LOG_ENTRIES_H_

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// `./lab grade --withdraw` marks entries of the log (semester/grading_log.h), in one atomic write. Their
+// `./lab grade --withdraw` marks entries of the log (gradebook/store/grading_log.h), in one atomic write. Their
 // records and runs stay, so grading the same files again costs no runs.
 
 #ifndef RAFTLAB_GRADING_COMMANDS_WITHDRAW_H_

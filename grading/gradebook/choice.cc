@@ -125,7 +125,7 @@ std::vector<const Rated*> Ranking(const std::vector<Rated>& all) {
   }
   Sort(ranking, [](const Rated* a, const Rated* b) { return IsPreferred(*a, *b); });
   if (!ranking.empty()) return ranking;
-  // All are left out. The last one of the stage's own assignment is shown, with its doubt.
+  // All are left out. The last one of the stage's own assignment is shown, with its review flag.
   const auto own = std::ranges::find(all.rbegin(), all.rend(), false, &Rated::is_for_later);
   return {own == all.rend() ? &all.back() : &*own};
 }

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Reads a grade, or the grades of a class, in the format of any release (reports/grade_json.h). Callers get today's
+// Reads a grade, or the grades of a class, in the format of any release (reports/exports/grade_json.h). Callers get today's
 // structs, and never ask for a format.
 
 #ifndef RAFTLAB_GRADING_MIGRATIONS_ANY_FORMAT_H_

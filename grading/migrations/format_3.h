@@ -9,7 +9,7 @@
 //   origins    One for each stage. `files` is the grade's digest, and the times are 0. `judge` is
 //              kUnknownJudge, so the next `./lab grade` of that stage runs the tests again.
 //   findings   Each belongs to all stages of the grade.
-//   history    Empty. Remember() (semester/compute_grade.h) begins it with the stored points.
+//   history    Empty. Remember() (gradebook/compute_grade.h) begins it with the stored points.
 //
 // Format 1 left a test out of its stage if no run of the test counted. Its weight was then missing
 // in `possible`. Now such points are open, and a new finding asks a person to decide. The earned

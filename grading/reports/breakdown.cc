@@ -13,7 +13,7 @@
 namespace grading {
 namespace {
 
-// The first change of a late stage is its penalty, even if free days make it 0 (semester/choice.cc). All
+// The first change of a late stage is its penalty, even if free days make it 0 (gradebook/choice.cc). All
 // other changes are adjustments.
 bool HasPenalty(const Grade& grade, const StageScore& score) {
   const Origin* const origin = OriginOf(grade, score.stage.name);

@@ -7,7 +7,7 @@
 //   submissions/NAME/grader.html, grade.json           the whole grade, for the staff
 //   submissions/NAME/files/STAGE/raft/raft.cc, ...     the files that count
 //
-// semester/store.h describes the results from which they are made.
+// gradebook/store/store.h describes the results from which they are made.
 //
 // A file appears under its name only when it is complete. A page or table that somebody has edited is
 // kept (runner/system/generated_files.h). Errors are sentences. The user can repair an InvalidArgument error.

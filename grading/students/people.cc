@@ -258,7 +258,7 @@ std::vector<size_t> People::FindSenders(const SignedSubmission& submission) {
 }
 
 // A grader names the repaired copy of an upload as Raftlab names its student: by that upload, or as
-// SUBMISSION-MEMBER in a team (semester/names.h). A name that identifies somebody by itself keeps that meaning.
+// SUBMISSION-MEMBER in a team (gradebook/names.h). A name that identifies somebody by itself keeps that meaning.
 std::vector<size_t> People::FindByPrintedName(const SignedSubmission& submission) const {
   const std::string& name = submission.name;
   if (accounts_.contains(name) || !FindWord(name).empty()) return {};

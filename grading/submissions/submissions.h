@@ -54,7 +54,7 @@ struct SubmissionPath {
   int64_t handed_in = 0;                 // Unix time, or 0 if the platform did not say
   bool late = false;                     // the platform says so
   bool has_namesake = false;             // another student in the download has the same name
-  // As in a Receipt (semester/stored_result.h), with 0 for an unknown value:
+  // As in a Receipt (gradebook/store/stored_result.h), with 0 for an unknown value:
   int64_t number = 0;
   bool draft = false;
   int64_t chosen = 0;

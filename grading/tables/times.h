@@ -5,7 +5,7 @@
 //   2026-10-01 23:59      2026-10-01T23:59:30+02:00      1.10.2026 23:59 Europe/Berlin
 //   10/15/2026 11:59 PM   Samstag, 3. Oktober 2026, 12:00      Thu Oct 1 20:00:00 2026 -0700
 //
-// A time without a zone is in the zone of this process (semester/time_zone.h).
+// A time without a zone is in the zone of this process (gradebook/policy/time_zone.h).
 
 #ifndef RAFTLAB_GRADING_TABLES_TIMES_H_
 #define RAFTLAB_GRADING_TABLES_TIMES_H_

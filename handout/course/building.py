@@ -5,6 +5,7 @@ import re
 from pathlib import Path
 
 from handout.course.model import Course
+from handout.layout import place_of
 from handout.usage_error import UsageError, run_with_progress
 
 _MOST_LINES = 30  # of a compiler's output
@@ -23,5 +24,5 @@ def run_build(course: Course, tree: Path, failure: str, command: list[str]) -> N
     noise = r"^(FAILED: .*\n.*|ninja: (Entering|build stopped).*|-- .*|\[\d+/\d+\] .*)\n"
     output = re.sub(noise, "", output, flags=re.MULTILINE)
     output = re.sub(rf"{re.escape(str(tree))}/([\w./+-]*)",
-                    lambda path: str((course.folder if path[1] in course.files else course.root) / path[1]), output)
+                    lambda path: str(place_of(course.folder if path[1] in course.files else course.root, path[1])), output)
     raise UsageError("\n".join([f"{failure}:", *output.splitlines()[:_MOST_LINES]]))

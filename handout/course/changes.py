@@ -3,6 +3,7 @@
 
 from handout.course.model import Course
 from handout.course.record import RECORD, Points, differences, write_record
+from handout.layout import place_of
 from handout.usage_error import say
 
 
@@ -25,4 +26,4 @@ def accept(course: Course) -> None:
 
 
 def _our_tests(course: Course) -> Points:
-    return {test.name: test.points for test in course.declared if (course.root / test.path).exists()}
+    return {test.name: test.points for test in course.declared if place_of(course.root, test.path).exists()}

@@ -11,6 +11,7 @@ from handout.course.entries import nearest
 from handout.course.folder import PAGES
 from handout.course.model import Course
 from handout.files import as_unicode, plain_text
+from handout.layout import matching, place_of
 from handout.manual.links import addresses_in, links_in, without_code
 from handout.usage_error import say
 
@@ -39,9 +40,9 @@ def _losses_of(course: Course, path: str, given: set[str]) -> Iterator[str]:
         yield f"has the tag <{tag}>, which students see as text; use a link or a picture"
     for address in filter(_ON_A_DISK.match, addresses_in(text)):
         yield f"links to {address}, which students cannot open; use a relative path or a full URL"
-    ours = [f"{PAGES}{page.name}" for page in (course.root / PAGES).glob("*.md")]
+    ours = [f"{PAGES}{page.name}" for page in matching(course.root, f"{PAGES}*.md")]
     for target, _ in links_in(path, text):
-        is_ours = target.startswith((PAGES, "docs/")) and (course.root / target).is_file()
+        is_ours = target.startswith((PAGES, "docs/")) and place_of(course.root, target).is_file()
         if target in course.files and target not in given and not target.endswith(".md") and not is_ours:
             yield f"links to {target}, which students never get"
         elif target not in course.files and not is_ours:

@@ -12,7 +12,8 @@ from handout.course.dropped import without_dropped
 from handout.course.excerpts import excerpts_for
 from handout.course.folder import PAGES
 from handout.course.model import Course
-from handout.files import Files, read_text
+from handout.files import Files
+from handout.layout import matching, name_of, read_named
 from handout.manual.links import links_in, without_dead_links
 
 _LINK = re.compile(r"\[([^\]]*)\]\(([\w.-]+\.md)(?:#([^)]*))?\)")
@@ -61,9 +62,8 @@ def fitted(course: Course, stages: list[str], pages: Files) -> Files:
 
 
 def _our_pages(course: Course) -> Files:
-    folder = course.root / PAGES
-    return {path.relative_to(course.root).as_posix(): read_text(path)
-            for path in sorted([*folder.glob("*.md"), *folder.glob("figures/*")])}
+    found = [*matching(course.root, f"{PAGES}*.md"), *matching(course.root, f"{PAGES}figures/*")]
+    return {name: read_named(course.root, name) for name in (name_of(path.relative_to(course.root)) for path in found)}
 
 
 def _excerpts(course: Course, stages: list[str], pages: Files) -> Files:

@@ -10,6 +10,7 @@ from dataclasses import replace
 from course_case import CourseCase
 
 from handout.comments import without_comments
+from handout.course.changes import accept
 from handout.course.page_warnings import warn_of_pages
 from handout.course.pages import changed_pages, pages_of
 from handout.course.publish import publication_of
@@ -125,6 +126,20 @@ class TestsAndRules(Case):
             self.write(PAGE, text)
             page = self.page()
             self.assertEqual([page.count(it) for it in ("Mine.", "| `Raft2B.Quiet` |", "| raft.bytes |")], [1, 1, 1])
+
+
+class Electives(Case):
+    def test_an_elective_has_its_page_and_its_known_tests(self):
+        self.settle("2A = 50;PA = 50", top='released = "PA"')
+        self.write("handout/pages/notes.md", "# Notes\n\nSee [Paxos](PA.md).\n")
+        course = self.load()
+        self.assertIn("](../../docs/points.md)", pages_of(course, course.stages)["handout/pages/PA.md"])
+        self.assertIn("handout/pages/PA.md", site_of_course(self.folder).files)
+        with contextlib.redirect_stderr(io.StringIO()) as said:
+            warn_of_pages(course)
+        self.assertEqual(said.getvalue(), "")
+        accept(course)
+        self.assertIn("PaxosPA.OneProposer", (self.folder / "known-tests.txt").read_text())
 
 
 class OwnLab(Case):

@@ -131,6 +131,12 @@ class UpdateTest(unittest.TestCase):
         self.assertEqual(self.update(), NEW | others)
         self.assertFalse((self.root / "old").exists())
 
+    def test_an_edited_source_that_has_moved_is_not_compiled_twice(self):
+        mine = {"tests/toy/toy_test.cc": "edited", "tests/toy/toy_test.cc.old": "older"}
+        self.begin(OLD | mine, sums={"tests/toy/toy_test.cc": 64 * "0"})
+        self.assertEqual(self.update(), NEW | {"tests/toy/toy_test.cc.old": "older", "tests/toy/toy_test.cc.old.old": "edited"})
+        self.assertIn("Your version is now toy_test.cc.old.old.", self.said.getvalue())
+
     def test_only_unedited_settings_are_replaced(self):
         mine = {"README.md": "mine", ".clangd": "old", ".new/taken": "mine"}
         self.begin(OLD | mine, sums=dict.fromkeys(["README.md", ".clangd", ".deleted"], sha256_of("old")))

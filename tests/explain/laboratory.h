@@ -17,7 +17,7 @@ namespace tests {
 // a rule is known by its verdict and the letters of its first sentence.
 std::string SignatureOf(const sim::RunResult& result);
 
-// The instructions behind the output that has violated a rule. Empty if no single act has, as in a timeout.
+// The instructions behind the output that has violated a rule. Empty if no single output has, as in a timeout.
 // REQUIRES: the run was verbose.
 std::vector<uint64_t> CodeOfViolation(const sim::RunResult& result);
 

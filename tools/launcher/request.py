@@ -25,7 +25,9 @@ def add_fields(**fields: object) -> None:
 
 
 def run_with_reply(program: list[str]) -> tuple[int, dict[str, list[str]]]:
-    """The reply is in memory, so two commands in one folder never read each other's."""
-    with open(os.memfd_create("reply"), "rb") as reply:
+    """The reply has no name on a disk, so two commands in one folder never read each other's."""
+    import tempfile  # only `test` pays for the import
+
+    with tempfile.TemporaryFile() as reply:
         code = run_in_foreground(program, os.environ | with_fields(reply=f"/proc/{os.getpid()}/fd/{reply.fileno()}"))
         return code, json.loads(reply.read() or "{}")

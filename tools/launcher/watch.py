@@ -70,8 +70,8 @@ class Watch:
             failure = last["reported"]
             # A guided test soon reaches the failure anyway. The suite of a test ends in its stage.
             stage = failure["test"].partition(".")[0][-2:]
-            is_climbing = sys.stdout.isatty() and stage in read_reached_steps(self._workspace.root)
-            if failure["test"] in last["failed"] and not is_climbing:
+            is_guided = sys.stdout.isatty() and stage in read_reached_steps(self._workspace.root)
+            if failure["test"] in last["failed"] and not is_guided:
                 isolated = ["--isolated"] if failure.get("isolated") else []
                 return [failure["test"], "--seed", str(failure["seed"]), "--strategy", failure["strategy"], *isolated]
         return []

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from handout.labs import load_labs
+from handout.layout import name_of
 from handout.usage_error import FAULT, INTERRUPTED, USAGE, Fault, UsageError, say
 from tools.launcher.workspace import open_tree
 from tools.upkeep.changes import Changes, changes_of, files_of
@@ -45,7 +46,7 @@ def choose(checks: Sequence[Check], inputs: Inputs, changed: Collection[str]) ->
     changes_build = any(matches(path, pattern) for path in changed for pattern in _BUILD)
 
     def is_affected(check: Check) -> bool:
-        if changes_build or not check.is_declared or any(map(check.is_about, touched)):
+        if changes_build or not check.is_declared or any(map(check.is_about, {*touched, *map(name_of, touched)})):
             return True
         used = inputs.of_check(check.scripts, check.programs)
         may_start_runs = _RUNNER in used or not check.is_program

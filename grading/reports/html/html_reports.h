@@ -20,7 +20,7 @@ namespace grading {
 std::string StudentHtml(const StudentView& view, const GradedSource& source = {});
 
 // The same page for the staff, with all findings, the hidden tests, and the commands of a grader.
-// `marking_aid` is HTML (semester/marking_aid.h).
+// `marking_aid` is HTML (gradebook/marks/marking_aid.h).
 std::string GraderHtml(const Grade& grade, const GradedSource& source = {},
                        const std::string& marking_aid = "", const StaffCommands& commands = {});
 
@@ -28,7 +28,7 @@ std::string GraderHtml(const Grade& grade, const GradedSource& source = {},
 // spread of the points, the tests that fail most, and all findings. The table sorts and filters.
 // The address keeps both settings, as in grades.html#sort=2B&dir=desc&filter=safety.
 // The page links to grader.html and report.html in each student's folder.
-// `log` is HTML (semester/log_html.h).
+// `log` is HTML (gradebook/store/log_html.h).
 std::string ClassHtml(const ClassGrades& grades, const ReferenceCopies& copies = {},
                       const StaffCommands& commands = {}, const std::string& log = "");
 

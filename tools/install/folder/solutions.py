@@ -79,8 +79,8 @@ def _choice(typed: str, folder: Path | None, labs: list[Lab]) -> tuple[str, int 
         return named[1], number
     assert folder is not None
     record = read_record(folder)
-    has_ladder = record.skeleton == "guided" and steps_of(lab_of(record.stage, labs), record.stage)
-    return record.stage, _current_step(folder, record.stage) if number is None and has_ladder else number
+    has_steps = record.skeleton == "guided" and steps_of(lab_of(record.stage, labs), record.stage)
+    return record.stage, _current_step(folder, record.stage) if number is None and has_steps else number
 
 
 def _current_step(folder: Path, stage: str) -> int | None:

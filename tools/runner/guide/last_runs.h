@@ -47,11 +47,11 @@ struct FailedSeeds {
 };
 BOOST_DESCRIBE_STRUCT(FailedSeeds, (), (test, strategy, seeds))
 
-// The furthest rung of a stage whose last climb has stopped at a failure. No test result depends on it.
+// The furthest rung of a stage whose last guided test has stopped at a failure. No test result depends on it.
 // The names `rung` and `rungs` are the keys of the stored file.
 struct ReachedStep {
   GuidedStep rung;
-  std::string code;  // DigestOfCode() at the last climb
+  std::string code;  // DigestOfCode() at the last guided test
 };
 BOOST_DESCRIBE_STRUCT(ReachedStep, (), (rung, code))
 
