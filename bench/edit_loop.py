@@ -33,7 +33,7 @@ STEPS = {"no edit": ("", ONE_TEST),
          "then that source again": ("raft/election.cc", ONE_TEST),
          "then another source": ("raft/{other}.cc", ONE_TEST),
          "all of 2B, no edit": ("", ["2B"]),
-         "4B, no edit": ("", TEST_OF_4B),
+         "4B after those edits": ("", TEST_OF_4B),
          "4B, edit of a source": ("shardkv/shard_server.cc", TEST_OF_4B),
          "all of 4B, no edit": ("", ["4B", "--all"])}
 OTHER_SOURCES = ("replication", "commit", "snapshot", "raft")
