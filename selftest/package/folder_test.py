@@ -58,6 +58,12 @@ class FolderTest(course_in_folder.CourseInFolder, evidence.EvidenceInFolder,
             shutil.copy(ROOT / path, tree / path, follow_symlinks=False)
         self.assertEqual(set(Sources(tree).paths), set(paths))
 
+    def test_submit_packs_a_lab_whose_given_files_the_package_has_compiled(self):
+        folder = self.start("2A")
+        self.solve(folder, "2A")
+        self.raftlab(folder, "submit", "--no-tests", "--out", self.work / "ready.zip", says="They build")
+        self.assertIn(b"raft/raft.cc", (self.work / "ready.zip").read_bytes())
+
     def test_start_overwrites_nothing(self):
         folder = self.start("2A")
         before = contents_of(folder)

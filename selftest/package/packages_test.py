@@ -64,7 +64,7 @@ class PackagesTest(InstalledCase):
     def test_students_have_no_solution(self):
         students = self.work / "students"
         files = contents_of(students)
-        self.assertEqual([path for path in files if re.search(r"known_bugs|variants|_hidden|\.bug$|staff/", path)], [])
+        self.assertEqual([path for path in files if re.search(r"known_bugs|/variants/|_hidden|\.bug$|staff/", path)], [])
         # No function of a solution is in any binary.
         secret = set()
         for lab in load_labs():

@@ -119,13 +119,16 @@ class FreshCopy {
     settings.on_step = [&bar](int /*done*/, int /*all*/, const std::string& sources) {
       bar.ShowWork("compiling " + sources);
     };
+    std::vector<std::string> our_folders;  // the grader compiles the ready objects itself
+    for (const auto& [source, archive] : settings.ready)
+      our_folders.push_back(std::filesystem::path(archive).parent_path());
     LocalCompiler compiler(std::move(settings), input_.texts, tree_);
     const absl::StatusOr<Plan> plan = BuildSolution(input_, &compiler);
     bar.Clear();
     if (!plan.ok()) return plan.status();
     const LocalBuild build = {input_, *plan, &compiler};
     if (!plan->ok()) return NotPacked(WhyNot(build));
-    ASSIGN_OR_RETURN(const auto missing, MissingAtGrader(build, tree_, top(), {}));
+    ASSIGN_OR_RETURN(const auto missing, MissingAtGrader(build, tree_, top(), our_folders));
     if (!missing.empty()) return NotPacked(absl::StrJoin(missing, "\n"));
     ASSIGN_OR_RETURN(const UnlinkedSources unlinked, LookAtUnlinked(build));
     return PackingOf(*plan, unlinked);
