@@ -45,7 +45,7 @@ def write(path: str, text: str) -> str:
     return f"printf %s {shlex.quote(text)} >{path}"
 
 
-class SnapshotCase(unittest.TestCase):
+class BuildCase(unittest.TestCase):
     tools = {"compiler": os.environ["COMPILER"], "linker": "ld", "nm": "nm", "objcopy": "objcopy"}
 
     def setUp(self) -> None:
@@ -60,14 +60,15 @@ class SnapshotCase(unittest.TestCase):
     def shell(self, script: str) -> None:
         subprocess.run(["sh", "-ec", script], cwd=self.folder, check=True)
 
-    def build(self, name: str = "build", jobs: int = 1, during: tuple[str, str] | None = None) -> list[str] | int:
+    def build(self, name: str = "build", jobs: int = 1, during: tuple[str, str] | None = None,
+              **fields) -> list[str] | int:
         """Returns what the linked functions return, or the exit code. `during` runs before and after one compiler."""
         build = self.work / name
         request = {**self.tools, "framework": str(ROOT), "work": str(self.folder), "node_host": "",
                    "ready": [f"kvserver/program.cc {self.work}/ours/ready.a"], "moved": [],
                    "our_folders": [f"{self.work}/ours"],
                    "nm_options": [], "link_options": [], "objects_depends": [], "covered_depends": [],
-                   "rarely_edited": False, "on_paxos": False, "own_templates": False}
+                   "rarely_edited": False, "on_paxos": False, "own_templates": False} | fields
         command = ["sh", f"{self.work}/launcher", self.tools["compiler"], "-std=c++20", "-fPIC", f"-I{self.folder}",
                    f"-I{ROOT}"]
         write_files(build / "kvserver", {"request.json": json.dumps(request), "objects.command": "\n".join(command)})
@@ -132,8 +133,8 @@ class SnapshotCase(unittest.TestCase):
         self.assertGreater(successes, 2 * len(seeds))
 
 
-class Fake(SnapshotCase):
-    tools = dict.fromkeys(SnapshotCase.tools, str(Path(__file__).resolve().with_name("fake_tools.sh")))
+class Fake(BuildCase):
+    tools = dict.fromkeys(BuildCase.tools, str(Path(__file__).resolve().with_name("fake_tools.sh")))
 
     def test_sequences(self) -> None:
         self.check_sequences(range(SEQUENCES))
@@ -148,7 +149,13 @@ class Fake(SnapshotCase):
         self.assertIn("Compiling kvserver/clerk.cc", self.said)
 
 
-class Real(SnapshotCase):
+class Real(BuildCase):
+    def test_a_moved_lab_has_the_given_headers_of_the_tree(self):
+        """As the skeleton in an autograder."""
+        write_files(self.folder, {"kvserver/value.h": value(0), "kvserver/messages.h": (ROOT / "kvserver/messages.h").read_text(),
+                                  "kvserver/lock.cc": source("lock", line='#include "kvserver/program.h"')})
+        self.assertIsInstance(self.build(work=str(ROOT), moved=[f"kvserver {self.folder}/kvserver"]), list, self.said)
+
     FIRST = [f"{name}0v0" for name in NAMES]
 
     def test_sequences(self) -> None:

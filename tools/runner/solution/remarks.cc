@@ -97,8 +97,10 @@ class ReadFiles {
     const std::string place = is_in_tree ? tree_.PlaceOf(name) : name;
     if (is_in_tree && given_.contains(name)) {
       // A student's folder may have a copy of a given header, which the compiler finds first.
-      const bool differs = ReadTextFile(place) != ReadTextFile(InTree(framework_, name));
-      if (differs) missing_[kReplaced].push_back(name);
+      // The folder of a moved lab, such as a skeleton, has none.
+      const absl::StatusOr<std::string> copy = ReadTextFile(place);
+      if (copy.ok() && copy != ReadTextFile(InTree(framework_, name)))
+        missing_[kReplaced].push_back(name);
     } else if (const std::optional<std::string> ours = PathInFramework(place);
                ours.has_value() && !is_in_tree) {
       const bool is_generated = !std::filesystem::exists(InTree(framework_, *ours));
