@@ -191,6 +191,9 @@ class ChoiceTest(unittest.TestCase):
         self.assertLessEqual({"raft", "kvraft"}, labs_of("raft/election.cc"))
         self.assertEqual(labs_of("tools/runner/campaign.h"), set())
 
+    def test_the_stored_costs_open(self):
+        self.assertGreater(len(read_costs(ROOT, ROOT / "no build")), 100)
+
     def test_each_declared_path_exists(self):
         missing = [f"{check.name}: {subject}" for check in self.checks for subject in check.about
                    if not any(matches(file, subject) for file in self.files)]
