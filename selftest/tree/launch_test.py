@@ -27,16 +27,16 @@ def fill(text, test):
 
 def functions(path):
     """The numbers of the lines on which the file's functions begin."""
-    with open(f"{root}/{path}") as file:
+    with open(path) as file:
         return [number for number, line in enumerate(file, 1) if re.match(r"[A-Za-z].*\) (const )?\{$", line)]
 
 
-def session(configuration, test, source):
+def session(configuration, test, source, place):
     """Runs gdb and returns its output up to the first stop of the program."""
     commands = [command["text"] for command in configuration["setupCommands"]]
     commands.append(f"-file-exec-and-symbols {fill(configuration['program'], test)}")
     commands.append("-exec-arguments " + " ".join(fill(word, test) for word in configuration["args"]))
-    commands += [f"-break-insert -f {source}:{line}" for line in functions(source)]
+    commands += [f"-break-insert -f {source}:{line}" for line in functions(place)]
     # gdb's console waits for the program, its machine interface does not.
     commands += ["-gdb-set mi-async off", "-exec-run"]
     gdb = subprocess.Popen(["gdb", "-q", "-nx", "--interpreter=mi"], cwd=root, text=True,
@@ -68,7 +68,7 @@ for manifest in manifests:
     source = next(f"{lab}/{name}" for name in edited if name.endswith(".cc"))
     tests = subprocess.run([f"{build}/tests/{lab}_tests", "--list"], capture_output=True, text=True, check=True)
     test = json.loads(tests.stdout.splitlines()[0])["name"]
-    said = session(configuration, test, source)
+    said = session(configuration, test, source, os.path.join(os.path.dirname(manifest), os.pardir, source))
     if 'reason="breakpoint-hit"' in said[-1] and source in said[-1]:
         print(f"{test}: stopped in {source}")
     else:
