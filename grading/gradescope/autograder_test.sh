@@ -162,7 +162,7 @@ grep -q 'bubblewrap util-linux` installs it. --no-sandbox' "$log" || fail "witho
 
 submit "$out/reference"/*
 run "the reference" "score == 100 and len(tests) == $tests_2a"' and all(t["status"] == "passed" for t in tests)' \
-  "as user 65533: it sees"
+  'run_autograder: graded in'
 if [[ -n $build ]]; then
   submit "${skeleton[@]}"
   run "a skeleton" "score == 0 and len(tests) == $tests_2a"' and all(t["status"] == "failed" for t in tests)' 'run_autograder: graded in'
