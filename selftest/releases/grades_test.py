@@ -241,6 +241,16 @@ class GradesTest(SampleCase):
         self.assertEqual(stage_points(folder / "grades.csv", ["1A"]),
                          {"quillada_4001": ["100"], "reedbob_4002": ["71.25"], "eve": [""]})
 
+    def test_receipts_of_format_2_keep_their_grades_and_can_be_withdrawn(self):
+        folder = self.unpack("receipts-2") / "grades"
+        before = files_of(folder)
+        self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
+        self.assert_files_kept(before, folder, "grades.csv", "canvas.csv", "received/log.json",
+                               "received/settings.json")
+        self.expect(0, STAFF_TOOL, "grade", "--withdraw", "2", "--out", folder)
+        self.assertEqual(stage_points(folder / "grades.csv", ["1A"]),
+                         {"quillada_4001": ["100"], "reedbob_4002": ["67.69"], "eve": [""]})
+
     def test_a_submission_that_was_moved_out_before_the_conversion_can_return(self):
         folder = self.unpack("gradings-1") / "grades"
         before = files_of(folder)
