@@ -3,6 +3,7 @@
 
 import base64
 import json
+import re
 import tarfile
 import tomllib
 from collections.abc import Iterator
@@ -15,6 +16,8 @@ from handout.files import Files, bytes_of, plain_text, read_text, sha256_of, tex
 
 CONTENTS, SETTING = "contents", "setting"
 INTACT, NORMALISED = "intact", "with other line ends"
+OUR_PAGE = "our page, without private text"
+STAGE_PAGE = re.compile(r"handout/pages/(\d[A-Z])\.md")
 
 
 def read_archive(path: Path) -> Files:
@@ -57,6 +60,8 @@ class Publishing(Case):
         return outcome
 
     def _state_of(self, path: str, text: str) -> str:
+        if path not in self.files and STAGE_PAGE.fullmatch(path) and not re.search("(?i)zzSecret|zzLater", text):
+            return OUR_PAGE
         original = self.files.get(path, "")
         if text == original:
             return INTACT

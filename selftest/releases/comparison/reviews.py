@@ -1,6 +1,8 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Which grades of a generated semester may begin or cease to need review, for corrections.py."""
 
+from datetime import datetime
+
 from outcome import Difference, Outcome
 from people import Student
 from semesters import NOBODY, Semester
@@ -23,9 +25,21 @@ def _stages_with_unknowns(semester: Semester, student: Student) -> set[str]:
     return undated | {stage for who, stage, *_ in semester.tables["adjustments"] if who == NOBODY}
 
 
-def _stages_with_written_times(semester: Semester, student: Student) -> set[str]:
+def _own_dates(semester: Semester, student: Student) -> list[tuple[str, str]]:
     mentions = (student.login, student.email, student.id, student.name)
-    return {stage for what, who, _ in semester.tables["deadlines"] if what.startswith("handed in") and who in mentions
+    return [(what, value) for what, who, value in semester.tables["deadlines"] if who in mentions]
+
+
+def _stages_with_short_extensions(semester: Semester, student: Student) -> set[str]:
+    """The student's own deadline is before that of their section."""
+    of_section = {what: datetime.fromisoformat(value) for what, who, value in semester.tables["deadlines"]
+                  if who == f"section {student.section}"}
+    return {stage for what, value in _own_dates(semester, student)
+            if what in of_section and datetime.fromisoformat(value) < of_section[what] for stage in _stages_in(what)}
+
+
+def _stages_with_written_times(semester: Semester, student: Student) -> set[str]:
+    return {stage for what, _ in _own_dates(semester, student) if what.startswith("handed in")
             for stage in _stages_in(what)}
 
 
@@ -38,7 +52,8 @@ def is_due_to_right_reviews(difference: Difference) -> bool:
     student = next((it for it in semester.students if it.login == login), None)
     if student is None or (subject, "look") not in difference.later["grades.csv"].values:
         return False
-    may_begin, may_end = _stages_with_unknowns(semester, student), _stages_with_written_times(semester, student)
+    may_begin = _stages_with_unknowns(semester, student) | _stages_with_short_extensions(semester, student)
+    may_end = _stages_with_written_times(semester, student)
     before, after = stages_in_review(difference.earlier, subject), stages_in_review(difference.later, subject)
     if not (after - before <= may_begin and before - after <= may_end):
         return False
