@@ -114,7 +114,7 @@ class CourseWalk(InstalledCase):
 
     def test_a_folder_plays_a_scenario_names_a_lacking_test_and_packs_two_labs(self):
         course = self.work / "two-labs"
-        write_files(course, {"course.toml": 'name = "C"\n[stages]\n1A = 50\n2A = 50\n'
+        write_files(course, {"course.toml": 'name = "C"\nreleased = "2A"\n[stages]\n1A = 50\n2A = 50\n'
                                             '[[assignments]]\nname = "Warm up"\nstages = ["1A", "2A"]\n',
                              "tests/raft/raft_2a_first-leader_test.play": "elect n0\nexpect leader n0\n"})
         self.type(self.work, "raftlab course two-labs --publish two.json")
