@@ -69,7 +69,7 @@ class PackagesTest(InstalledCase):
         secret = set()
         for lab in load_labs():
             objects = [file for path in lab.reference() if path.endswith(".cc")
-                       for file in (BUILD / lab.folder).glob(f"objects/*/{Path(path).stem}-*.o")]
+                       for file in (BUILD / lab.folder).glob(f"objects/{Path(path).stem}-*.o")]
             self.assertTrue(symbols_of("T", *objects))
             secret |= symbols_of("T", *objects)
         binaries = [students / path for path, data in files.items() if data.startswith((b"\x7fELF", b"!<arch>"))]
