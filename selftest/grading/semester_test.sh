@@ -53,6 +53,7 @@ cp kvserver/server.cc "$work/class/bob/kvserver"
 printf 'what,submission,value\n1A,,2026-10-01 23:59\npercent a day,,10\n' >"$grades/deadlines.csv"
 printf 'submission,stage,points,comment\nbob,1A,-30,no report\nbod,1A,+5,misspelled\n' >"$grades/adjustments.csv"
 TZ=UTC exits 0 "$tool" export all "$grades"
+says 'the time is missing for 1 submission: bob'
 is ada "$(row ada | cut -d, -f 2,3)" 90,100
 is bob "$(row bob | cut -d, -f 2,3)" 70,
 grep -q '1 day late: 10% of the points' "$grades/submissions/ada/report.html" || fail "ada's report does not say that she was late"
@@ -60,9 +61,8 @@ grep -q 'no report (-30)' "$grades/submissions/bob/report.html" || fail "bob's r
 TZ=UTC grade "$work/class" --stages 1A
 says 'bob  1A  70.0  needs review in 1A  (as before)'
 says 'names bod, who has no grade; the nearest is bob.'
-says 'ada  1A  90.0  1B 100.0  1A 1 day late  needs review in 1A  (as before)'
+says 'ada  1A  90.0  1A 1 day late  needs review in 1A  (as before)'
 says 'ada needs review: 1A: The files are late, and have most of our solution.'
-says 'the time is missing for 1 submission: bob'
 
 sed -i '/^bod,/d' "$grades/adjustments.csv"
 
