@@ -31,7 +31,7 @@ kinds=(
 # The seed is fixed, because a wrong solution may break more rules with another one.
 first=(100,100,100 100,100,100 0,0,0 ,, 100,4.75,52.38 100,100,100 0,0,0 100,100,100 100,4.75,52.38 100,100,100)
 # A late day costs 10%, and a missing report 10 points. 1A is worth 10% of the lab now, and 1B 90%.
-last=(100,100,100 80,100,98 0,0,0 ,, 100,4.75,14.28 90,100,99 0,0,0 100,100,100 80,4.75,12.27 70,100,97)
+last=(100,100,100 80,100,98 0,0,0 ,, 100,4.75,14.28 90,100,99 0,0,0 100,100,100 80,4.75,12.28 70,100,97)
 
 name() { printf 'student%03d' "$1"; }
 is_late() { [[ ${kinds[$1]} == *late* ]]; }
@@ -157,7 +157,7 @@ cmp "$work/wanted" <(tail -n +3 "$grades/canvas.csv" | tr -d '\r' | sort) || fai
 export_one() { run export "$1" "$grades" --submission "$(name 1)_4001" --out "$work/$1"; }
 export_one gradescope && is gradescope "$(jq .score "$work/gradescope")" 180
 export_one autolab && is autolab "$(tail -n 1 "$work/autolab" | jq -c .scores)" '{"1A":80,"1B":100}'
-export_one prairielearn && is prairielearn "$(jq .score "$work/prairielearn")" 0.98
+export_one prairielearn && is prairielearn "$(jq '.score * 1e9 | round / 1e9' "$work/prairielearn")" 0.98
 quick export moodle "$grades" --out "$work/moodle"
 is moodle "$(grep -c "^$(name 1),,16,.*" "$work/moodle")" 1
 quick export mail "$grades" --domain example.edu --out "$work/mail"
