@@ -59,7 +59,7 @@ echo 'unsigned NewName() { static unsigned next = 0; return ++next; }' >"$lab/ut
 prints 'WARNING: .* and 100.0 in ' submit
 
 echo 'absl::Time sim::Now() { return absl::Now(); }' >>"$lab/lock.cc" && sed -i '1i #include "absl/time/clock.h"' "$lab/lock.cc"
-prints 'both Raftlab and kvserver/lock.cc define sim::Now' submit
+prints 'nothing was packed: .*kvserver/lock.cc defines sim::Now\(\), as Raftlab does' submit
 prints 'defines sim::Now\(\), as Raftlab does' grade "$tree"
 
 finish
