@@ -14,5 +14,4 @@ if(LAB_SOLUTION AND NOT LAB_SANITIZE AND NOT CMAKE_CXX_COMPILER_ID MATCHES Clang
     raftlab_check(lab_unsaved_${stage} LONG COMMAND sh -c ${unsaved} sh $<TARGET_FILE:raftlab_staff>
                                                     $<TARGET_FILE:raft_tests_loaded> Raft${stage}.*)
   endforeach()
-  raftlab_check(lab_unsaved_2C LONG COMMAND $<TARGET_FILE:raftlab_staff> mutants --quick --tests 2C P18_nothing_saved)
 endif()

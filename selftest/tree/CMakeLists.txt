@@ -58,9 +58,7 @@ raftlab_check(format ABOUT *.h *.cc NEEDS clang-format-14
 
 foreach(lab ${raftlab_labs})
   set(situations python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/situations_test.py ${lab} $<TARGET_FILE:${lab}_tests>)
-  if(lab MATCHES "^(kvraft|shardkv)$")  # their runs are the longest
-    raftlab_check(${lab}_situations LONG NEEDS python3 COMMAND ${situations})
-  else()
+  if(NOT lab MATCHES "^(kvraft|shardkv)$")  # their runs are too long for each day
     raftlab_check(${lab}_situations ABOUT ${lab}_tests NEEDS python3 COMMAND ${situations})
   endif()
   raftlab_check(${lab}_situations_all_seeds LONG NEEDS python3 COMMAND ${situations} --all)
