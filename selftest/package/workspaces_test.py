@@ -48,7 +48,7 @@ TRIALS = {
     "search": Trial("1A --seconds 1 --deviations 1 --html {work}/search.html", "runs"),
     "practice": Trial("1A", "1A.html"),
     "list": Trial("1A", "Kv1A.PutAndGet"),
-    "submit": Trial("1A --out {work}/handin.zip", "100.0 points with isolated servers"),
+    "submit": Trial("1A --out {work}/handin.zip", "isolated servers give the same points"),
     "linearize": Trial("{work}/history.txt", "linearizable"),
     "serve": Trial("--port {port} --fresh --data {work}/disks", "redis-cli", stage="3A", runs_on=True),
     "wordcount": Trial("{work}/history.txt", "1 model", stage="MA"),
