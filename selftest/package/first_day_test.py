@@ -33,7 +33,7 @@ class FirstDay(unittest.TestCase):
         self.output_of(ROOT / "lab", "package", "--portable")
         archive = ROOT / "build/packages" / archive_name(platform.machine())
         self.assertLess(archive.stat().st_size, 60 * 10**6)
-        write_files(self.work, {"course/course.toml": 'name = "C"\n[stages]\n2A = 50\n2B = 50\n'})
+        write_files(self.work, {"course/course.toml": 'name = "C"\nreleased = "2B"\n[stages]\n2A = 50\n2B = 50\n'})
         shutil.copy(archive, self.work / "course")
         self.output_of(ROOT / "lab", "site", "--course", "course", "--no-runs")
         server = CourseServer(self.work / "site")
