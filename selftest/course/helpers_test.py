@@ -105,7 +105,7 @@ class Long(HelpersCase):
         self.add("kv_1a_hidden_test.cc", hidden_test("Kv1A", "Secret", "Answer();"))
         self.assertNotRegex(self.publish(), "NOT VERIFIED|WARNING")
         self.assertEqual(self.published_helpers(), {"fill.cc", "inner.cc"})
-        self.settle("1A = 50;1B = 50")
+        self.settle("1A = 50;1B = 50", top='released = "1B"')
         self.assertIn("neither linked nor run", self.publish("--no-build"))
         self.assertEqual(self.published_helpers(), {"fill.cc", "inner.cc", "steps_1b.cc"})
 
