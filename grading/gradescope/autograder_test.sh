@@ -163,6 +163,9 @@ grep -q 'bubblewrap util-linux` installs it. --no-sandbox' "$log" || fail "witho
 submit "$out/reference"/*
 run "the reference" "score == 100 and len(tests) == $tests_2a"' and all(t["status"] == "passed" for t in tests)' \
   'run_autograder: graded in'
+if bwrap --unshare-all --ro-bind / / true 2>/dev/null && grep -qF 'limits alone' "$autograder/results/stdout"; then
+  fail "the reference: bubblewrap works, but was not used" "$autograder/results/stdout"
+fi
 if [[ -n $build ]]; then
   submit "${skeleton[@]}"
   run "a skeleton" "score == 0 and len(tests) == $tests_2a"' and all(t["status"] == "failed" for t in tests)' 'run_autograder: graded in'

@@ -104,10 +104,12 @@ class Workspace(NamedTuple):
         """A handout has only the parts of its stages, and a folder has only the labs that it has received."""
         if self.kind is Kind.HANDOUT and not (self.root / command.needs_path).exists():
             return False
+        if not command.needs_lab:
+            return True
         # Until a command enters the folder, `labs` are those of the package.
         if self.is_folder and self.work is not None and not (self.work / command.needs_lab).is_dir():
             return False
-        return not command.needs_lab or any(lab.folder == command.needs_lab for lab in self.labs)
+        return any(lab.folder == command.needs_lab for lab in self.labs)
 
     def awaits_first_build(self) -> bool:
         """True if a student may have to wait minutes for the framework, which a package has ready."""

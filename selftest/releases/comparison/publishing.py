@@ -16,7 +16,7 @@ from handout.files import Files, bytes_of, plain_text, read_text, sha256_of, tex
 
 CONTENTS, SETTING = "contents", "setting"
 INTACT, NORMALISED = "intact", "with other line ends"
-OUR_PAGE = "our page, without private text"
+OUR_PAGE = "our page, with the public tests and no private text"
 STAGE_PAGE = re.compile(r"handout/pages/(\d[A-Z])\.md")
 
 
@@ -34,6 +34,13 @@ def _leaves(path: str, value: object) -> Iterator[tuple[str, str]]:
             yield from _leaves(f"{path}/{key}", part)
     else:
         yield path, json.dumps(value)
+
+
+def _is_public_page(path: str, text: str, tests: list[str]) -> bool:
+    page = STAGE_PAGE.fullmatch(path)
+    if not page or re.search("(?i)zzSecret|zzLater", text):
+        return False
+    return all(f"`{test}`" in text for test in tests if f"{page[1]}." in test)
 
 
 class Publishing(Case):
@@ -60,8 +67,6 @@ class Publishing(Case):
         return outcome
 
     def _state_of(self, path: str, text: str) -> str:
-        if path not in self.files and STAGE_PAGE.fullmatch(path) and not re.search("(?i)zzSecret|zzLater", text):
-            return OUR_PAGE
         original = self.files.get(path, "")
         if text == original:
             return INTACT
@@ -72,7 +77,9 @@ class Publishing(Case):
         values = {}
         for entry in fields.pop("files"):
             text = entry["text"] if "text" in entry else text_of(base64.b64decode(entry["base64"]))
-            values[entry["path"], CONTENTS] = self._state_of(entry["path"], text)
+            path, tests = entry["path"], [test["test"] for test in fields["public_tests"]]
+            is_ours = path not in self.files and _is_public_page(path, text, tests)
+            values[path, CONTENTS] = OUR_PAGE if is_ours else self._state_of(path, text)
         for test in fields.pop("public_tests"):
             name = test["test"].partition(".")[2]
             if any(name in text for text in self.files.values()):
