@@ -45,7 +45,7 @@ class ReleaseTest(RepositoryCase):
         self.assert_paths(
             files, "README.md lab raft/raft.cc raft/raft.h tests/explain/explain.cc tests/raft/2a/raft_2a_test.cc "
             ".vscode/launch.json .devcontainer/devcontainer.json .clang-format tests/raft/costs.csv docs/world.md docs/points.md",
-            "tests/raft/2b/ tests/raft/raft_2a_hidden tests/raft/known_bugs tests/raft/variants grading/ selftest/ "
+            "tests/raft/2b/ tests/raft/raft_2b tests/raft/raft_2a_hidden tests/raft/known_bugs tests/raft/variants grading/ selftest/ "
             "handout/skeletons handout/release handout/pages/2B ARCHITECTURE.md docs/grading docs/sandbox notes raft/notes kvraft/ tests/kvraft/")
         self.assertNotRegex("".join(files.values()), r"(?im)^#if LAB_SOLUTION|SecretBallot|selftest|clang-tidy|persistent_\.")
         self.assertNotIn("2B", files["raft/lab.json"] + files["tests/raft/costs.csv"] + files[".vscode/tasks.json"])
@@ -74,7 +74,7 @@ class ReleaseTest(RepositoryCase):
         self.assert_paths(self.released("4A"),
                           "tests/raft/2d/raft_2d_test.cc tests/kvraft/kv_3b_test.cc kvraft/kv_server.cc "
                           "tests/shardkv/4a/shard_4a_test.cc shardkv/config.cc shardkv/ctrl_server.cc tools/serve/labs/raft.cc",
-                          "tests/shardkv/4b/ shardkv/shard_server selftest/ coord/ tools/serve/labs/coord")
+                          "tests/shardkv/4b/ tests/shardkv/shard_4b shardkv/shard_server selftest/ coord/ tools/serve/labs/coord")
         self.assert_formatted()
 
     def test_mapreduce_comes_alone(self):
