@@ -60,17 +60,21 @@ class Tab:
             time.sleep(0.1)
         return value
 
-    def click(self, selector: str) -> None:
-        """Clicks with the mouse, so an element that is hidden or covered gets no click."""
-        box = self.value(f"""{{
+    def middle_of(self, selector: str) -> tuple[float, float]:
+        """Scrolls the element into view. A page may still move it in the next frame, so this waits for that frame."""
+        box = self.value(f"""new Promise(requestAnimationFrame).then(() => {{
             const element = document.querySelector({json.dumps(selector)});
             element.scrollIntoView({{ block: "nearest" }});
-            element.getBoundingClientRect().toJSON();
-        }}""")
+            return element.getBoundingClientRect().toJSON();
+        }})""")
         assert box and box["width"], f"the page does not show {selector}"
+        return box["x"] + box["width"] / 2, box["y"] + box["height"] / 2
+
+    def click(self, selector: str) -> None:
+        """Clicks with the mouse, so an element that is hidden or covered gets no click."""
+        x, y = self.middle_of(selector)
         for kind in ("mousePressed", "mouseReleased"):
-            self.call("Input.dispatchMouseEvent", type=kind, button="left", clickCount=1,
-                      x=box["x"] + box["width"] / 2, y=box["y"] + box["height"] / 2)
+            self.call("Input.dispatchMouseEvent", type=kind, button="left", clickCount=1, x=x, y=y)
 
     def press(self, *keys: str) -> None:
         """A key is a character, or a name such as ArrowDown."""

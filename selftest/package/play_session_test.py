@@ -255,20 +255,16 @@ class Viewer(SessionCase):
         self.assertEqual(self.tab.value(f"drawToldMessages(run); {hidden}"), [])
 
     def test_two_fingers_zoom_and_a_tap_closes_the_help(self):
-        def middle_of(selector):
-            box = self.tab.value(f"document.querySelector({json.dumps(selector)}).getBoundingClientRect().toJSON()")
-            return box["x"] + box["width"] / 2, box["y"] + box["height"] / 2
-
         with mock.patch.object(self, "tab", self.tab.another()):
             self.tab.call("Emulation.setDeviceMetricsOverride", width=390, height=844, deviceScaleFactor=1, mobile=True)
             self.tab.call("Emulation.setTouchEmulationEnabled", enabled=True, maxTouchPoints=2)
             self.open_picture("", "Raft2B.Backup")
-            self.tab.touch([middle_of('[data-key="?"]')])
+            self.tab.touch([self.tab.middle_of('[data-key="?"]')])
             self.assertTrue(self.tab.await_value("$('help').open"))
-            self.tab.touch([middle_of("#closer button")])
+            self.tab.touch([self.tab.middle_of("#closer button")])
             self.assertTrue(self.tab.await_value("!$('help').open"))
             # The taps come first, because the browser may swallow a tap that closely follows a gesture.
-            zoom, (x, y) = self.tab.value("ui.zoom"), middle_of("#lanes")
+            zoom, (x, y) = self.tab.value("ui.zoom"), self.tab.middle_of("#lanes")
             self.tab.touch(*([(x - spread, y), (x + spread, y)] for spread in (30, 60, 90)))
             self.assertAlmostEqual(self.tab.value("ui.zoom") / zoom, 3, places=1)
             self.tab.call("Page.close")
