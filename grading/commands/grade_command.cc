@@ -178,7 +178,7 @@ absl::StatusOr<GradedClass> GradeAll(const Prepared& prepared,
                                      const std::vector<SubmissionPath>& submissions,
                                      const Site& site, const Sandbox& sandbox) {
   const GradeOptions& options = prepared.options;
-  if (sandbox.kind() != Sandbox::Kind::kBubblewrap) Print(Protection(sandbox) + "\n");
+  if (sandbox.kind() != Sandbox::Kind::kBubblewrap) Print(NoSandboxNotice() + "\n");
   // All temporary files are below this folder and are deleted with it, even if the grading of a
   // submission is interrupted.
   ASSIGN_OR_RETURN(const auto scratch, ScratchFolder::Make());

@@ -292,8 +292,7 @@ TEST(FindSandbox, SaysWhyThereIsNone) {
   EXPECT_EQ(found.warning,
             absl::StrCat("There is no sandbox, so student code can read and write all files that ",
                          user, " can: the program bwrap is not installed."));
-  EXPECT_THAT(Protection(found.sandbox), HasSubstr("with limits alone"));
-  EXPECT_THAT(Protection(Sandbox(Sandbox::Kind::kBubblewrap)), HasSubstr("in bubblewrap"));
+  EXPECT_THAT(NoSandboxNotice(), HasSubstr("with limits alone, as " + user));
 }
 
 }  // namespace

@@ -250,12 +250,8 @@ std::string Sandbox::PathOf(const SandboxSpec& spec, const std::string& inside) 
   return inside;
 }
 
-std::string Protection(const Sandbox& sandbox) {
+std::string NoSandboxNotice() {
   const std::string user = geteuid() == 0 ? absl::StrCat("as user ", kSandboxUser) : "as this user";
-  if (sandbox.kind() == Sandbox::Kind::kBubblewrap) {
-    return absl::StrCat("Student code runs in bubblewrap, ", user,
-                        ": it sees no other files and no network.");
-  }
   return absl::StrCat("Student code runs with limits alone, ", user,
                       ": it sees the files that this user may read.");
 }

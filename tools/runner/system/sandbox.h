@@ -78,8 +78,8 @@ struct FoundSandbox {
   std::string cure;     // instructions for a repair, in whole sentences
 };
 
-// One sentence about the user that runs student code, and about its isolation.
-std::string Protection(const Sandbox& sandbox);
+// One sentence about the user that runs student code without bubblewrap, and about what it can read.
+std::string NoSandboxNotice();
 
 // Returns bubblewrap if a first run shows that it works on this machine.
 FoundSandbox FindSandbox();
