@@ -2,6 +2,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """A release builds and tests its tree, and refuses the mistakes that show only then."""
 
+import re
 import unittest
 
 from repository import REPOSITORY, RepositoryCase, append, commit, write_toy_in_one_source
@@ -14,7 +15,7 @@ def replace(path, old, new):
 class TrialTest(RepositoryCase):
     def test_handouts(self):
         files = self.released("2A")
-        count = sum(text.count("\nLAB_TEST(Raft") for path, text in files.items() if path.endswith("_test.cc"))
+        count = sum(len(re.findall(r"\nLAB_TEST\((?!Step)", text)) for path, text in files.items() if path.endswith("_test.cc"))
         said = self.release("--skeleton", "bare", "2A")
         self.assertRegex(said, rf"on the skeleton, (\d+) of \1 runs of {count} tests fail as they should")
         self.assertRegex(said, r"with the labs before it solved, \d+ runs of lab 2 fail as they should")
