@@ -181,10 +181,7 @@ std::string NameOf(const Grade& grade) {
 }
 
 std::string Number(double number) {
-  // The noise of floating point must not decide a tie. Ties go to the even digit, so that earned
-  // and lost points still add up to 100.
-  const double hundredths = std::round(number * 1e8) / 1e6;
-  std::string text = absl::StrFormat("%.2f", std::nearbyint(hundredths) / 100);
+  std::string text = absl::StrFormat("%.2f", number);
   if (!std::isfinite(number)) return text;
   while (text.ends_with('0')) text.pop_back();
   if (text.ends_with('.')) text.pop_back();

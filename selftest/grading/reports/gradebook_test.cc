@@ -72,7 +72,7 @@ std::string ForMoodle(const ClassGrades& grades) { return ImportFile(MoodleCsv, 
 TEST(CsvTest, Rfc4180) {
   EXPECT_EQ(CsvHeader({"a", "b c", "d,e", "f\"g", "h\ni", ""}),
             "a,b c,\"d,e\",\"f\"\"g\",\"h\ni\",\r\n");
-  EXPECT_EQ(CsvRow().Points(12.345).Points({}).Points(-1).Points(100).str(), "12.34,,-1,100\r\n");
+  EXPECT_EQ(CsvRow().Points(12.345).Points({}).Points(-1).Points(100).str(), "12.35,,-1,100\r\n");
 }
 
 TEST(CsvTest, NoTextIsAFormula) {

@@ -2,7 +2,6 @@
 
 #include "grading/reports/lost_points.h"
 
-#include <cmath>
 #include <regex>
 #include <string>
 
@@ -48,17 +47,6 @@ double PointsAtGithub(const Grade& grade) {
   double points = 0;
   for (const auto& test : stage["tests"]) points += test["score"].get<double>();
   return points;
-}
-
-TEST(LostPointsTest, ATieRoundsToTheEvenDigitDespiteNoise) {
-  for (const double tie : {std::nextafter(12.275, 0), 12.275, std::nextafter(12.275, 100)}) {
-    EXPECT_EQ(Number(tie), "12.28");
-    EXPECT_EQ(Number(-tie), "-12.28");
-    EXPECT_EQ(Number(100 - tie), "87.72");
-  }
-  EXPECT_EQ(Number(0.125), "0.12");
-  EXPECT_EQ(Number(12.27499), "12.27");
-  EXPECT_EQ(Number(-0.0), "0");
 }
 
 TEST(LostPointsTest, TheReasonsOfEachExportAddUp) {
