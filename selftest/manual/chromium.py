@@ -62,6 +62,7 @@ class Tab:
 
     def middle_of(self, selector: str) -> tuple[float, float]:
         """Scrolls the element into view. A page may still move it in the next frame, so this waits for that frame."""
+        assert not self.value("document.hidden"), "a tab in the background gets no frame"
         box = self.value(f"""new Promise(requestAnimationFrame).then(() => {{
             const element = document.querySelector({json.dumps(selector)});
             element.scrollIntoView({{ block: "nearest" }});

@@ -255,6 +255,7 @@ class Viewer(SessionCase):
         self.assertEqual(self.tab.value(f"drawToldMessages(run); {hidden}"), [])
 
     def test_two_fingers_zoom_and_a_tap_closes_the_help(self):
+        self.addCleanup(self.tab.call, "Page.bringToFront")
         with mock.patch.object(self, "tab", self.tab.another()):
             self.tab.call("Emulation.setDeviceMetricsOverride", width=390, height=844, deviceScaleFactor=1, mobile=True)
             self.tab.call("Emulation.setTouchEmulationEnabled", enabled=True, maxTouchPoints=2)
@@ -268,7 +269,6 @@ class Viewer(SessionCase):
             self.tab.touch(*([(x - spread, y), (x + spread, y)] for spread in (30, 60, 90)))
             self.assertAlmostEqual(self.tab.value("ui.zoom") / zoom, 3, places=1)
             self.tab.call("Page.close")
-        self.tab.call("Page.bringToFront")
 
 
 if __name__ == "__main__":
