@@ -30,7 +30,9 @@ REPLACED = (".raftlab-written", "report.html", "grader.html", "grades.html", "te
 
 
 def files_in(folder):
-    return {str(path.relative_to(folder)): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+    """Leaves out the lock, which each command creates before it reads anything."""
+    return {str(path.relative_to(folder)): path.read_bytes() for path in folder.rglob("*")
+            if path.is_file() and path.name != ".lock"}
 
 
 class FaultCase(unittest.TestCase):
