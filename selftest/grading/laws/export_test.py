@@ -82,9 +82,12 @@ class Export(Law):
             self.release_held_grades()
             refusal = grader.attempt(["export", "whatsoever", "grades"]).stderr
             names = at_least(17, refusal.partition("there are ")[2].rstrip(".\n").split(", "))
-            with self.example(seed=seed, format="anonymous"):
-                self.check_repetition(["export", "all", "grades", "--anonymous", "--out", "pages"])
             names.remove("marks")  # it needs a course, which is expensive to prepare and slows each later command
-            for name in [*names, "marks"] if self.is_long else names:
+            formats = {name: [name, "grades", *_OPTIONS.get(name, ["--out", f"{name}.out"])] for name in names}
+            # It follows `all`, because a copy gives its own time to each change that the folder has not yet recorded.
+            formats["anonymous"] = ["all", "grades", "--anonymous", "--out", "pages"]
+            if self.is_long:
+                formats["marks"] = ["marks", "grades", *_OPTIONS["marks"]]
+            for name, words in formats.items():
                 with self.example(seed=seed, format=name):
-                    self.check_repetition(["export", name, "grades", *_OPTIONS.get(name, ["--out", f"{name}.out"])])
+                    self.check_repetition(["export", *words])
