@@ -125,8 +125,8 @@ Piles Divide(std::vector<WorkToMark> all, const std::string& assignment,
           it.sheets, [&](const std::string& sheet) { return IsSheetOf(sheet, pile.first); });
     });
   };
-  std::ranges::stable_partition(
-      all, [&](const WorkToMark& it) { return known_pile(it) != piles.end(); });
+  std::stable_partition(all.begin(), all.end(),
+                        [&](const WorkToMark& it) { return known_pile(it) != piles.end(); });
   for (WorkToMark& it : all) {
     auto pile = known_pile(it);
     if (pile == piles.end())

@@ -213,8 +213,9 @@ absl::StatusOr<OldSubmission> ReadOldSubmission(const std::string& out_dir, cons
     if (std::ranges::count(results, home(it), home) == 0) results.push_back(it);
   }
   // The record of any other version would end a fault.
-  std::ranges::stable_partition(
-      results, [](const OldResult& it) { return it.document.sheet.stages[0].possible != 0; });
+  std::stable_partition(results.begin(), results.end(), [](const OldResult& it) {
+    return it.document.sheet.stages[0].possible != 0;
+  });
   OldSubmission old = {.name = name};
   std::vector<std::vector<Receipt>> withdrawn;
   for (OldResult& result : results) {

@@ -23,6 +23,7 @@ LAYERS = [layer for row in DRAWING.splitlines() for layer in re.split(" {2,}", r
 UNDER_SERVERS = ("labgob", "labrpc", "sim")
 BANNED = {"std::thread": "sim::Go", "std::mutex": "sim::Mutex", "absl::Mutex": "sim::Mutex",
           "absl::BitGen": "sim::Random", "std::random_device": "sim::Random", "rand(": "sim::Random"}
+RETURNS_SUBRANGE = re.compile(r"\b(ranges::(?:equal_range|find_end|(?:stable_)?partition|remove(?:_if)?|rotate|search(?:_n)?|unique))\(")
 # tools/ and report/ are include roots, too.
 _FULL_PATHS = {"runner": "tools/", "serve": "tools/", "wordcount": "tools/", "viewer": "report/"}
 
@@ -79,6 +80,9 @@ class Layers:
             return [f"{file} is in no folder of the drawing in ARCHITECTURE.md"]
         uses = imports_in(text) if file.endswith(".py") else includes_in(text)
         found = [f"{file}:{line}: {why}" for line, used in uses if (why := self.objection(file, used))]
+        if not file.endswith(".py"):
+            found += [f"{file}:{line}: clang 14 cannot compile the subrange that {name} returns; use iterators"
+                      for line, code in enumerate(text.splitlines(), 1) for name in RETURNS_SUBRANGE.findall(code)]
         if own in (*self.labs, "labrpc"):
             found += [f"{file}:{line}: use {BANNED[word]} in place of {word}" for line, word in banned_in(text)]
         return found
@@ -116,6 +120,7 @@ class LayersTest(unittest.TestCase):
                 ("extras/new.h", "int x;", " is in no folder"),
                 ("sim/fiber.h", "#include <boost/fiber/fiber.hpp>", ":1: only sim/*.cc may"),
                 ("grading/commands/main.cc", "#include <ranges>", ":1: clang 14 cannot"),
+                ("sim/world/world.cc", "\nstd::ranges::rotate(all, first);", ":2: clang 14 cannot"),
                 ("raft/raft.cc", "\nint r = std::rand();", ":2: use sim::Random in place of rand("),
                 ("labrpc/labrpc.cc", "std::mutex mu;", ":1: use sim::Mutex in place of std::mutex"),
                 ("handout/release.py", "from tools.practice.pages import pages_of", ":1: handout/ may not use tools/practice/"),

@@ -49,7 +49,7 @@ ProcessorClaim ClaimProcessor(const std::string& scope, std::vector<int> process
                               int preferred) {
   const int descriptor = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
   if (descriptor < 0) return {.processor = preferred};
-  std::ranges::rotate(processors, std::ranges::find(processors, preferred));
+  std::rotate(processors.begin(), std::ranges::find(processors, preferred), processors.end());
   for (size_t i = 0; i < kMostClaims * processors.size(); ++i) {
     const int processor = processors[i % processors.size()];
     const std::string name = absl::StrCat(scope, "-", processor, "-", i / processors.size());

@@ -164,7 +164,7 @@ sim::Diagnosis DescribeLateWork(const CallJournal& journal, const ClientWork& la
   sim::Diagnosis diagnosis{.servers = {late.node}, .summary = ""};
   // The request itself comes before the client's other calls, such as its questions to a controller.
   std::vector<Entries> methods = ByMethod(calls, kMostMethods);
-  std::ranges::stable_partition(methods, [&late](const Entries& it) {
+  std::stable_partition(methods.begin(), methods.end(), [&late](const Entries& it) {
     const std::string key = absl::StrCat("\"", late.key.value_or(""), "\"");
     return shown::Fields(it.back()->call.args).find(key) != std::string::npos;
   });

@@ -124,7 +124,7 @@ void AddRestart(const FailureState& failure_state, const sim::Rule* rule, Diagno
   std::erase_if(suspects,
                 [&](NodeId node) { return !MayLackState(failure_state.recent[node], needs); });
   if (suspects.empty()) return;
-  std::ranges::stable_partition(suspects, shows_loss);
+  std::stable_partition(suspects.begin(), suspects.end(), shows_loss);
   const NodeId node = suspects.front();
   const std::string restart = DescribeRestart(node, failure_state.recent[node]);
   if (shows_loss(node) || node == main_suspect)
@@ -135,7 +135,8 @@ void AddRestart(const FailureState& failure_state, const sim::Rule* rule, Diagno
   }
   found->summary.reset();
   found->seen.insert(found->seen.begin(), restart);
-  std::ranges::stable_partition(found->servers, [node](NodeId it) { return it == node; });
+  std::stable_partition(found->servers.begin(), found->servers.end(),
+                        [node](NodeId it) { return it == node; });
   // One server's loss does not excuse the crash of another.
   const bool is_crash_of_another = rule == nullptr && node != main_suspect;
   if (!is_crash_of_another && !failure_state.has_service) found->step = guesses::kLostState.Text();

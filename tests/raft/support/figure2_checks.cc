@@ -445,8 +445,9 @@ void CheckStage(Cluster& cluster, std::string_view stage, int64_t lag) {
     std::swap(cells[left - 1], cells[cluster.chance().Choose(left, "duty")]);
   }
   // Few other tests let a request arrive in its sender's later term, so these cells never miss a run.
-  std::ranges::stable_partition(
-      cells, [](const Cell& cell) { return cell.message_case.age == Age::kSameButLate; });
+  std::stable_partition(cells.begin(), cells.end(), [](const Cell& cell) {
+    return cell.message_case.age == Age::kSameButLate;
+  });
   for (const Cell& cell : cells) CheckCell(cluster, director, arranger, cell);
 }
 

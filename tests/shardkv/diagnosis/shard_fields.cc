@@ -73,7 +73,7 @@ std::vector<const Change*> ShardFields::Of(const State& state, size_t shard) con
     if (ShardOf(*change) == shard) leaves.push_back(change);
   }
   if (!std::ranges::all_of(leaves, IsLowered)) std::erase_if(leaves, IsLowered);
-  std::ranges::stable_partition(leaves, [](const Change* it) {
+  std::stable_partition(leaves.begin(), leaves.end(), [](const Change* it) {
     return it->detail->form == Form::kFlag && it->text() != "true";
   });
   return leaves;
