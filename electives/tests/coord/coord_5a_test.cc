@@ -55,11 +55,12 @@ LAB_TEST(Coord5A, OneClient, 6, "One client makes many calls") {
   for (int i = 0; i < kWrites; ++i) cluster.Do(0, Set("/", cluster.NewText()));
   const absl::Duration mean = absl::Trunc((sim::Now() - began) / kWrites, absl::Milliseconds(1));
   if (mean <= coord_rules::kQuickWrites.time()) return;
-  cluster.Fail(coord_rules::kQuickWrites,
-               absl::StrFormat("a write at the leader takes %s on average, without any fault",
-                               shown::Duration(mean)),
-               coord_diagnosis::OfMessageAlone(),
-               {.advice = "Wake the waiting request as soon as its entry is executed."});
+  cluster.FailWithDiagnosis(
+      coord_rules::kQuickWrites,
+      absl::StrFormat("a write at the leader takes %s on average, without any fault",
+                      shown::Duration(mean)),
+      coord_diagnosis::OfMessageAlone(),
+      {.advice = "Wake the waiting request as soon as its entry is executed."});
 }
 
 LAB_TEST(Coord5A, Counter, 6, "Many clients update the same node") {
@@ -206,7 +207,7 @@ LAB_TEST(Coord5A, LocalReads, 5, "Reads need no messages between servers") {
   const bool are_local = calls < kReads / coord_rules::kLocalReads.count();
   sim::CountOccasion(coord_rules::kLocalReads, /*is_done=*/are_local);
   if (are_local) return;
-  cluster.Fail(
+  cluster.FailWithDiagnosis(
       coord_rules::kLocalReads,
       absl::StrFormat("during %d reads of one client, the servers called each other %d times",
                       kReads, calls),

@@ -102,11 +102,12 @@ void CheckQuietLog(CoordCluster& cluster) {
   SleepMillis(1000);
   const int64_t entries = cluster.servers().last_committed() - before;
   if (entries <= coord_rules::kQuietLog.count()) return;
-  cluster.Fail(coord_rules::kQuietLog,
-               absl::StrFormat("the log has grown by %d entries in a second, but no client calls "
-                               "anything, and all silent sessions have ended",
-                               entries),
-               coord_diagnosis::OfMessageAlone());
+  cluster.FailWithDiagnosis(
+      coord_rules::kQuietLog,
+      absl::StrFormat("the log has grown by %d entries in a second, but no client calls "
+                      "anything, and all silent sessions have ended",
+                      entries),
+      coord_diagnosis::OfMessageAlone());
 }
 
 LAB_TEST(Coord5B, ManyEnds, 4, "Each session expires after its own timeout") {
@@ -132,7 +133,7 @@ LAB_TEST(Coord5B, ManyEnds, 4, "Each session expires after its own timeout") {
   CheckQuietLog(cluster);
   cluster.ConnectClient(kPatient, {0, 1, 2});
   if (cluster.Do(kPatient, coord::Sync()).code != coord::Code::kSessionEnded) return;
-  cluster.Fail(
+  cluster.FailWithDiagnosis(
       coord_rules::kSessionTimeout,
       absl::StrFormat(
           "client %d's session has ended after a short silence, but its timeout is 60 s", kPatient),

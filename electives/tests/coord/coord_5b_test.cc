@@ -87,12 +87,13 @@ LAB_TEST(Coord5B, Gone, 14, "A lost client's nodes are deleted together") {
   cluster.Crash(0);
   AwaitEmptyHome(cluster, 1, 0, kTimeout, /*has_no_faults=*/true);
   if (sim::Now() - heard > kTimeout) return;
-  cluster.Fail(coord_rules::kSessionTimeout,
-               absl::StrFormat("client 0's ephemeral nodes were gone %s after its last write",
-                               shown::Duration(sim::Now() - heard)),
-               coord_diagnosis::OfClients({0}),
-               {.advice = absl::StrFormat("Its session has a timeout of %s.",
-                                          absl::FormatDuration(kTimeout))});
+  cluster.FailWithDiagnosis(
+      coord_rules::kSessionTimeout,
+      absl::StrFormat("client 0's ephemeral nodes were gone %s after its last write",
+                      shown::Duration(sim::Now() - heard)),
+      coord_diagnosis::OfClients({0}),
+      {.advice =
+           absl::StrFormat("Its session has a timeout of %s.", absl::FormatDuration(kTimeout))});
 }
 
 LAB_TEST(Coord5B, Close, 8, "A closed session ends at once") {
@@ -118,12 +119,13 @@ LAB_TEST(Coord5B, Close, 8, "A closed session ends at once") {
 // Fails the run if the client's call was not refused.
 void CheckRefused(CoordCluster& cluster, int client, const coord::Operation& operation) {
   if (cluster.Do(client, operation).code == Code::kSessionEnded) return;
-  cluster.Fail(coord_rules::kToldOfEnd,
-               absl::StrFormat("client %d came back after its session had ended, and its call did "
-                               "not return kSessionEnded",
-                               client),
-               coord_diagnosis::OfCall(cluster.LastPlace(client).call),
-               {.advice = "A client must learn that its nodes are gone."});
+  cluster.FailWithDiagnosis(
+      coord_rules::kToldOfEnd,
+      absl::StrFormat("client %d came back after its session had ended, and its call did "
+                      "not return kSessionEnded",
+                      client),
+      coord_diagnosis::OfCall(cluster.LastPlace(client).call),
+      {.advice = "A client must learn that its nodes are gone."});
 }
 
 LAB_TEST(Coord5B, ComesBack, 12, "A client learns that its session has ended") {

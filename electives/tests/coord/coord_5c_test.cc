@@ -41,10 +41,10 @@ LAB_TEST(Coord5C, Events, 20, "Which change causes which event") {
   const bool has_event = has_heard();
   sim::CountOccasion(coord_rules::kSendsEvents, /*is_done=*/has_event);
   if (!has_event) {
-    cluster.Fail(coord_rules::kSendsEvents, "the test saw no event",
-                 coord_diagnosis::OfClients({0}),
-                 {.advice = "Client 0 watches \"/first\" and the children of \"/\". Client 1 has "
-                            "made that node, and client 0's Sync has returned since."});
+    cluster.FailWithDiagnosis(
+        coord_rules::kSendsEvents, "the test saw no event", coord_diagnosis::OfClients({0}),
+        {.advice = "Client 0 watches \"/first\" and the children of \"/\". Client 1 has "
+                   "made that node, and client 0's Sync has returned since."});
   }
   for (const Operation& read : {Get("/a"), Exists("/a"), Children("/a")}) {
     // The first ones meet no node.

@@ -157,12 +157,13 @@ LAB_TEST(Coord5D, NoHerd, 8, "A release wakes one client") {
   const int64_t more = std::min(more_than_before, more_than_after);
   const int64_t excess = more - kReleases * waiting / coord_rules::kNoHerd.count();
   if (excess > 0 && excess * excess > kDeviations * kDeviations * variance) {
-    cluster.Fail(coord_rules::kNoHerd,
-                 absl::StrFormat("%d clients waited while the lock was released %d times", waiting,
-                                 kReleases),
-                 coord_diagnosis::OfMessageAlone(),
-                 {.advice = absl::StrFormat(
-                      "They made %d calls more than in the same time without a release.", more)});
+    cluster.FailWithDiagnosis(
+        coord_rules::kNoHerd,
+        absl::StrFormat("%d clients waited while the lock was released %d times", waiting,
+                        kReleases),
+        coord_diagnosis::OfMessageAlone(),
+        {.advice = absl::StrFormat(
+             "They made %d calls more than in the same time without a release.", more)});
   }
 }
 

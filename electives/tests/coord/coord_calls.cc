@@ -89,11 +89,12 @@ std::vector<Answer> CoordCluster::Call(int client, const std::vector<Operation>&
                     "(coord/coord_server.cc)."});
   }
   if (reply->answers.size() != operations.size()) {
-    Fail(coord_rules::kClerkCalls,
-         absl::StrFormat("client %d's clerk returned %s for %s: %s", client,
-                         Counted(reply->answers.size(), "answer"),
-                         Counted(operations.size(), "operation"), CallsText(operations)),
-         coord_diagnosis::OfCall(index));
+    FailWithDiagnosis(
+        coord_rules::kClerkCalls,
+        absl::StrFormat("client %d's clerk returned %s for %s: %s", client,
+                        Counted(reply->answers.size(), "answer"),
+                        Counted(operations.size(), "operation"), CallsText(operations)),
+        coord_diagnosis::OfCall(index));
   }
   TreeCall& call = calls_[index];
   call.answers = std::move(reply->answers);
@@ -113,11 +114,12 @@ void CoordCluster::CheckClosed(size_t index) {
   for (size_t i = 0; i < call.answers.size(); ++i) {
     const Code code = call.answers[i].code;
     if (code == Code::kSessionEnded || code == Code::kBadPath) continue;
-    Fail(coord_rules::kClose,
-         absl::StrFormat("client %d's %s returned %s after Close(), and not kSessionEnded",
-                         call.client, CallText(call.operations[i]),
-                         AnswerText(call.operations[i], call.answers[i])),
-         coord_diagnosis::OfCall(index));
+    FailWithDiagnosis(
+        coord_rules::kClose,
+        absl::StrFormat("client %d's %s returned %s after Close(), and not kSessionEnded",
+                        call.client, CallText(call.operations[i]),
+                        AnswerText(call.operations[i], call.answers[i])),
+        coord_diagnosis::OfCall(index));
   }
 }
 
@@ -127,12 +129,13 @@ void CoordCluster::CheckReplicated(size_t index) {
     if (text.empty() || calls_[index].answers[i].code != Code::kOk) continue;
     claims_.Add({&servers_}, text, [this, index, i] {
       const TreeCall& call = calls_[index];
-      Fail(coord_rules::kWriteCommitted,
-           absl::StrFormat("client %d's %s returned at %.3f s, but no committed entry of the "
-                           "servers' log held its text: a crash would lose it",
-                           call.client, CallText(call.operations[i]),
-                           static_cast<double>(*call.return_ns) / 1e9),
-           coord_diagnosis::OfCall(index));
+      FailWithDiagnosis(
+          coord_rules::kWriteCommitted,
+          absl::StrFormat("client %d's %s returned at %.3f s, but no committed entry of the "
+                          "servers' log held its text: a crash would lose it",
+                          call.client, CallText(call.operations[i]),
+                          static_cast<double>(*call.return_ns) / 1e9),
+          coord_diagnosis::OfCall(index));
     });
   }
 }

@@ -170,10 +170,11 @@ void CoordCluster::Close(int client, absl::Duration limit) {
   if (options_.only_locks) return;
   const std::vector<Operation> look = {coord::Sync(), coord::Children(HomeOf(client))};
   if (Call(reader(), look, limit).back().children.empty()) return;
-  Fail(coord_rules::kClose,
-       absl::StrFormat("client %d's Close() has returned, and its ephemeral nodes are still there",
-                       client),
-       coord_diagnosis::OfClients({client}));
+  FailWithDiagnosis(
+      coord_rules::kClose,
+      absl::StrFormat("client %d's Close() has returned, and its ephemeral nodes are still there",
+                      client),
+      coord_diagnosis::OfClients({client}));
 }
 
 // ---- Work in the background. ----

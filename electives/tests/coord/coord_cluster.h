@@ -136,8 +136,8 @@ class CoordCluster {
   [[noreturn]] void Fail(sim::Verdict verdict, std::string message);
   // Adds a diagnosis (diagnosis.h). If Raft is blocked, a late call gets Raft's diagnosis instead.
   using Diagnose = std::function<sim::Diagnosis(const coord_diagnosis::Evidence&)>;
-  [[noreturn]] void Fail(const sim::Rule& rule, std::string message, const Diagnose& diagnose,
-                         sim::Explanation explanation = {});
+  [[noreturn]] void FailWithDiagnosis(const sim::Rule& rule, std::string message,
+                                      const Diagnose& diagnose, sim::Explanation explanation = {});
   // For a diagnosis: another client asks this server, or any. Returns nothing if that takes long.
   std::optional<std::vector<coord::Answer>> Probe(const std::vector<coord::Operation>& operations,
                                                   std::optional<int> server = {});

@@ -74,7 +74,7 @@ void CoordCluster::CheckSnapshots() {
     const std::string message =
         absl::StrFormat("n%d has a snapshot on its disk, but max_raft_state is 0", server);
     if (sim::Excuse(coord_rules::kNoSnapshots, message)) return;
-    Fail(coord_rules::kNoSnapshots, message, coord_diagnosis::OfMessageAlone());
+    FailWithDiagnosis(coord_rules::kNoSnapshots, message, coord_diagnosis::OfMessageAlone());
   }
 }
 

@@ -36,8 +36,8 @@ std::optional<sim::Diagnosis> CoordCluster::DiagnoseCrash(const sim::Failure& fa
   return DescribeOpenRequests(journal_, *node);
 }
 
-void CoordCluster::Fail(const sim::Rule& rule, std::string message, const Diagnose& diagnose,
-                        sim::Explanation explanation) {
+void CoordCluster::FailWithDiagnosis(const sim::Rule& rule, std::string message,
+                                     const Diagnose& diagnose, sim::Explanation explanation) {
   // A diagnosis may read the tree, and other clients may fail meanwhile.
   if (std::exchange(is_failing_, true)) sim::SleepFor(kLongerThanAnyRun);
   sim::Failure failure = sim::FailureOf(rule, std::move(message), std::move(explanation));
@@ -64,32 +64,35 @@ std::optional<std::vector<coord::Answer>> CoordCluster::Probe(
 void CoordCluster::FailForLateness(const TreeCall& call) {
   const sim::Nanos now = servers_.world().now();
   const auto waited = absl::Trunc(absl::Nanoseconds(now - call.call_ns), absl::Milliseconds(100));
-  Fail(coord_rules::kProgress,
-       absl::StrFormat("client %d's %s has not returned after %s, though a majority of the servers "
-                       "is up and connected",
-                       call.client, CallsText(call.operations), shown::Duration(waited)),
-       [&](const auto& run) { return DescribeLateWork(journal_, run.WorkOf(call), std::nullopt); });
+  FailWithDiagnosis(
+      coord_rules::kProgress,
+      absl::StrFormat("client %d's %s has not returned after %s, though a majority of the servers "
+                      "is up and connected",
+                      call.client, CallsText(call.operations), shown::Duration(waited)),
+      [&](const auto& run) { return DescribeLateWork(journal_, run.WorkOf(call), std::nullopt); });
 }
 
 void CoordCluster::FailForOpenClose(int client) {
-  Fail(coord_rules::kProgress,
-       absl::StrFormat("client %d's Close() has not returned after %s, though all servers are up "
-                       "and connected",
-                       client, coord_rules::kProgress.Shown()),
-       coord_diagnosis::OfClients({client}));
+  FailWithDiagnosis(
+      coord_rules::kProgress,
+      absl::StrFormat("client %d's Close() has not returned after %s, though all servers are up "
+                      "and connected",
+                      client, coord_rules::kProgress.Shown()),
+      coord_diagnosis::OfClients({client}));
 }
 
 void CoordCluster::FailForHistory(const TreeReport& report) {
   accused_ = report;
   // Before the stages of sessions and watches, such an answer is simply not the tree's.
-  Fail(sim::IsOfLaterStage(*report.rule) ? coord_rules::kAnswers : *report.rule,
-       report.finding.sentence,
-       [&](const coord_diagnosis::Evidence& run) {
-         std::vector<ClientWork> witness;
-         for (const size_t call : report.witness) witness.push_back(run.WorkOf(calls_.at(call)));
-         return DescribeWork(journal_, witness);
-       },
-       {.advice = report.finding.more});
+  FailWithDiagnosis(sim::IsOfLaterStage(*report.rule) ? coord_rules::kAnswers : *report.rule,
+                    report.finding.sentence,
+                    [&](const coord_diagnosis::Evidence& run) {
+                      std::vector<ClientWork> witness;
+                      for (const size_t call : report.witness)
+                        witness.push_back(run.WorkOf(calls_.at(call)));
+                      return DescribeWork(journal_, witness);
+                    },
+                    {.advice = report.finding.more});
 }
 
 void CoordCluster::CheckHistory() {

@@ -20,11 +20,12 @@ void CheckEndsAtAll(CoordCluster& cluster, int reader, int client) {
     return sim::CountOccasion(coord_rules::kEndsSessions, /*is_done=*/true);
   }
   sim::CountOccasion(coord_rules::kEndsSessions, /*is_done=*/false);
-  cluster.Fail(coord_rules::kEndsSessions, "the test saw no session end",
-               coord_diagnosis::OfClients({client}),
-               {.advice = absl::StrFormat("The ephemeral nodes of the silent client %d should have "
-                                          "gone %s ago, and are still there.",
-                                          client, coord_rules::kEndsSessions.Shown())});
+  cluster.FailWithDiagnosis(
+      coord_rules::kEndsSessions, "the test saw no session end",
+      coord_diagnosis::OfClients({client}),
+      {.advice = absl::StrFormat("The ephemeral nodes of the silent client %d should have "
+                                 "gone %s ago, and are still there.",
+                                 client, coord_rules::kEndsSessions.Shown())});
 }
 
 }  // namespace
@@ -63,11 +64,12 @@ void AwaitEmptyHome(CoordCluster& cluster, int reader, int client, absl::Duratio
     }
     if (is_late && has_no_faults) CheckEndsAtAll(cluster, reader, client);
     if (is_late) {
-      cluster.Fail(coord_rules::kSessionEnds,
-                   absl::StrFormat("client %d has been silent for %s, and its ephemeral nodes are "
-                                   "still there",
-                                   client, absl::FormatDuration(limit)),
-                   coord_diagnosis::OfClients({client}));
+      cluster.FailWithDiagnosis(
+          coord_rules::kSessionEnds,
+          absl::StrFormat("client %d has been silent for %s, and its ephemeral nodes are "
+                          "still there",
+                          client, absl::FormatDuration(limit)),
+          coord_diagnosis::OfClients({client}));
     }
     SleepMillis(100);
   }

@@ -67,16 +67,18 @@ CoordCluster::Diagnose LockClients::OfLock(const std::vector<int>& clients) {
 }
 
 void LockClients::FailForStuckLock(const sim::Rule& rule, std::string message) {
-  cluster_.Fail(rule, std::move(message), OfLock({open_.empty() ? 0 : open_.begin()->first}));
+  cluster_.FailWithDiagnosis(rule, std::move(message),
+                             OfLock({open_.empty() ? 0 : open_.begin()->first}));
 }
 
 void LockClients::FailForLateness(int client) {
   if (open_.at(client) == Function::kHolder) {
-    cluster_.Fail(coord_rules::kLockProgress,
-                  absl::StrFormat("client %d's Holder() has not returned after %s, though all "
-                                  "servers are up and connected",
-                                  client, absl::FormatDuration(kLongestTurn)),
-                  coord_diagnosis::OfMessageAlone());
+    cluster_.FailWithDiagnosis(
+        coord_rules::kLockProgress,
+        absl::StrFormat("client %d's Holder() has not returned after %s, though all "
+                        "servers are up and connected",
+                        client, absl::FormatDuration(kLongestTurn)),
+        coord_diagnosis::OfMessageAlone());
   }
   FailForStuckLock(
       coord_rules::kLockProgress,
@@ -145,7 +147,7 @@ bool LockClients::Acquire(int client, absl::Duration limit) {
     return false;
   }
   if (ended_.contains(client)) {
-    cluster_.Fail(
+    cluster_.FailWithDiagnosis(
         coord_rules::kLockResults,
         absl::StrFormat("client %d's Acquire() returned true after the end of its session", client),
         coord_diagnosis::OfClients({client}));
@@ -175,15 +177,16 @@ void LockClients::CheckEnded(int client) {
   const auto reply = labgob::Decode<coord::OperateReply>(bytes.value_or(""));
   if (reply.ok() && !reply->answers.empty() &&
       reply->answers[0].code != coord::Code::kSessionEnded) {
-    cluster_.Fail(coord_rules::kLockResults,
-                  absl::StrFormat("client %d's Acquire() returned false, but its session goes on: "
-                                  "its next Sync was carried out",
-                                  client),
-                  coord_diagnosis::OfClients({client}));
+    cluster_.FailWithDiagnosis(
+        coord_rules::kLockResults,
+        absl::StrFormat("client %d's Acquire() returned false, but its session goes on: "
+                        "its next Sync was carried out",
+                        client),
+        coord_diagnosis::OfClients({client}));
   }
   // The skeleton's clerk gives no answers, and has no session that could end.
   if (reply.ok() && reply->answers.empty()) {
-    cluster_.Fail(
+    cluster_.FailWithDiagnosis(
         coord_rules::kLockResults,
         absl::StrFormat("client %d's Acquire() returned false, but its clerk does not say "
                         "that the session has ended: a Sync got no answer",
@@ -191,11 +194,12 @@ void LockClients::CheckEnded(int client) {
         coord_diagnosis::OfClients({client}));
   }
   if (may_end_) return;
-  cluster_.Fail(coord_rules::kSessionLives,
-                absl::StrFormat("client %d's Acquire() returned false, but this client could reach "
-                                "all servers all the time",
-                                client),
-                coord_diagnosis::OfClients({client}));
+  cluster_.FailWithDiagnosis(
+      coord_rules::kSessionLives,
+      absl::StrFormat("client %d's Acquire() returned false, but this client could reach "
+                      "all servers all the time",
+                      client),
+      coord_diagnosis::OfClients({client}));
 }
 
 int64_t LockClients::CallsOf(int client) {
@@ -220,7 +224,7 @@ void LockClients::Release(int client) {
   if (owner_ == client) owner_.reset();
   const std::optional<LockReply> reply = Use(client, Function::kRelease, LimitOfShortCalls());
   if (reply.has_value() && Holds(client)) {
-    cluster_.Fail(
+    cluster_.FailWithDiagnosis(
         coord_rules::kLockResults,
         absl::StrFormat("client %d's Release() has returned, and Holds() is still true", client),
         coord_diagnosis::OfMessageAlone());
@@ -249,7 +253,7 @@ bool LockClients::Holds(int client) {
 
 void LockClients::CheckKeeps(int client) {
   if (Holds(client)) return;
-  cluster_.Fail(
+  cluster_.FailWithDiagnosis(
       coord_rules::kLockStays,
       absl::StrFormat("client %d has got the lock, has not released it, and reaches all servers",
                       client),
@@ -261,7 +265,7 @@ void LockClients::CheckAlone(int client) {
     if (other == client || !Holds(other) || !Holds(client)) continue;
     const bool never_waits = turns_ == 2 && !may_end_ && !has_faults_;
     if (never_waits) sim::CountOccasion(coord_rules::kQueuesClients, /*is_done=*/false);
-    cluster_.Fail(
+    cluster_.FailWithDiagnosis(
         never_waits ? coord_rules::kQueuesClients : coord_rules::kOneHolder,
         absl::StrFormat(
             "client %d acquired the lock while client %d held it: Holds() was true for both",
@@ -281,17 +285,18 @@ void LockClients::CheckHolder(int client) {
   coord_situations::kHolderAsked.Reach();
   const std::string name = NameOfClient(*owner);
   if (reply->holder == name) return;
-  cluster_.Fail(coord_rules::kHolderName,
-                absl::StrFormat("client %d's Holder() returned \"%s\", but client %d with the name "
-                                "\"%s\" has held the lock all the time",
-                                client, shown::Name(reply->holder), *owner, name),
-                OfLock({client}));
+  cluster_.FailWithDiagnosis(
+      coord_rules::kHolderName,
+      absl::StrFormat("client %d's Holder() returned \"%s\", but client %d with the name "
+                      "\"%s\" has held the lock all the time",
+                      client, shown::Name(reply->holder), *owner, name),
+      OfLock({client}));
 }
 
 void LockClients::CheckNoHolder() {
   const std::string name = Use(0, Function::kHolder, kLongestTurn).value_or(LockReply{}).holder;
   if (name.empty()) return;
-  cluster_.Fail(
+  cluster_.FailWithDiagnosis(
       coord_rules::kHolderName,
       absl::StrFormat("client 0's Holder() returned \"%s\", but all clients have released "
                       "the lock, and none waits for it",
@@ -327,7 +332,7 @@ void LockClients::AwaitRefusal(int client) {
   const absl::Time end = sim::Now() + coord_rules::kWaiterEnds.time();
   while (IsWaiting(client)) {
     if (sim::Now() > end) {
-      cluster_.Fail(
+      cluster_.FailWithDiagnosis(
           coord_rules::kWaiterEnds,
           absl::StrFormat("client %d's session has ended, and it reaches all servers", client),
           coord_diagnosis::OfClients({client}),
@@ -345,7 +350,7 @@ void LockClients::Close(int client) {
   coord_situations::kClose.Reach();
   NoteEnd(client);
   if (Holds(client)) {
-    cluster_.Fail(
+    cluster_.FailWithDiagnosis(
         coord_rules::kLockResults,
         absl::StrFormat("client %d's Close() has returned, and Holds() is still true", client),
         coord_diagnosis::OfMessageAlone());

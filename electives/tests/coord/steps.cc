@@ -44,8 +44,9 @@ void SweepWork(CoordCluster& cluster, const std::function<void(int client)>& wor
 
 void CheckLives(CoordCluster& cluster, int client, const sim::Rule& rule, std::string_view why) {
   if (cluster.Do(client, coord::Sync()).code != coord::Code::kSessionEnded) return;
-  cluster.Fail(rule, absl::StrFormat("client %d's session has ended, though %s", client, why),
-               coord_diagnosis::OfClients({client}));
+  cluster.FailWithDiagnosis(
+      rule, absl::StrFormat("client %d's session has ended, though %s", client, why),
+      coord_diagnosis::OfClients({client}));
 }
 
 void CheckQuiet(CoordCluster& cluster, int client) {
@@ -54,7 +55,7 @@ void CheckQuiet(CoordCluster& cluster, int client) {
   SleepMillis(1000);
   const int64_t calls = network.sent(cluster.NodeOf(client)) - before;
   if (calls <= coord_rules::kQuietClerk.count()) return;
-  cluster.Fail(
+  cluster.FailWithDiagnosis(
       coord_rules::kQuietClerk,
       absl::StrFormat(
           "client %d was idle for a second with at most one watch, but its clerk made %d calls",
@@ -68,10 +69,11 @@ void AwaitEvent(CoordCluster& cluster, int client, const std::string& path, std:
   const absl::Time end = sim::Now() + kLongest;
   while (!cluster.HasHeard(client, path)) {
     if (sim::Now() > end) {
-      cluster.Fail(coord_rules::kEventSoon,
-                   absl::StrFormat("client %d has heard no event of \"%s\" for %s, though %s",
-                                   client, path, absl::FormatDuration(kLongest), why),
-                   coord_diagnosis::OfClients({client}), std::move(explanation));
+      cluster.FailWithDiagnosis(
+          coord_rules::kEventSoon,
+          absl::StrFormat("client %d has heard no event of \"%s\" for %s, though %s", client, path,
+                          absl::FormatDuration(kLongest), why),
+          coord_diagnosis::OfClients({client}), std::move(explanation));
     }
     SleepMillis(50);
   }
