@@ -81,11 +81,12 @@ inline const Situation kBusySnapshot{"kv.busy-snapshot", "3B",
 inline const Situation kSnapshotOfReads{"kv.snapshot-of-reads", "3B",
     "A server saves two snapshots, and no client writes in between.", "Kv3B.OnlyReads"};
 inline const Situation kBootFromSnapshot{"kv.boot-from-snapshot", "3B",
-    "A server restarts from a snapshot.", "Kv3B.CrashAfterSnapshot Kv3B.SnapshotRecover",
+    "A server restarts from a snapshot.",
+    "Kv3B.CrashAfterSnapshot Kv3B.SnapshotRecover Kv3B.EachSavedState Kv3B.EachSavedStateAlone",
     Situation::kFeature};
 inline const Situation kInstall{"kv.install", "3B",
-    "A service installs a snapshot from another server.", "Kv3B.SnapshotRPC Kv3B.AnyValues",
-    Situation::kFeature};
+    "A service installs a snapshot from another server.",
+    "Kv3B.SnapshotRPC Kv3B.AnyValues Kv3B.RepeatedAfterInstall", Situation::kFeature};
 inline const Situation kInstallOverRequest{"kv.install-over-request", "3B",
     "A service installs a snapshot from another server while a request is pending.",
     "Kv3B.SnapshotOverRequest"};

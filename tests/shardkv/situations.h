@@ -92,7 +92,7 @@ inline const Situation kServedWhileWaiting{"shard.served-while-waiting", "4B",
     "Shard4B.ServedMeanwhile Shard4B.WithoutController"};
 inline const Situation kDeposedLeader{"shard.deposed-leader", "4B",
     "A clerk's request reaches a group's leader that has not heard of its successor.",
-    "Shard4B.DeposedLeader Shard4C.DeposedLeader"};
+    "Shard4B.DeposedLeader Shard4B.ClientLinks Shard4C.DeposedLeader"};
 inline const Situation kLongWait{"shard.long-wait", "4B",
     "An operation or a transaction returns after 20 s or more.",
     "Shard4B.LongOutage Shard4C.LongOutage"};
