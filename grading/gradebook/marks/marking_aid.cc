@@ -13,6 +13,8 @@
 #include "grading/reports/html/markdown.h"
 #include "grading/reports/marks_view.h"
 #include "grading/tables/times.h"
+#include "runner/system/plain_text.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
