@@ -15,7 +15,8 @@ def replace(path, old, new):
 class TrialTest(RepositoryCase):
     def test_handouts(self):
         files = self.released("2A")
-        count = sum(len(re.findall(r"\nLAB_TEST\((?!Step)", text)) for path, text in files.items() if path.endswith("_test.cc"))
+        sources = "".join(text for path, text in files.items() if path.endswith("_test.cc"))
+        count = len(re.findall(r"\nLAB_TEST\((?!Step)", sources))  # the checks of steps are not graded tests
         said = self.release("--skeleton", "bare", "2A")
         self.assertRegex(said, rf"on the skeleton, (\d+) of \1 runs of {count} tests fail as they should")
         self.assertRegex(said, r"with the labs before it solved, \d+ runs of lab 2 fail as they should")

@@ -23,7 +23,8 @@ LAYERS = [layer for row in DRAWING.splitlines() for layer in re.split(" {2,}", r
 UNDER_SERVERS = ("labgob", "labrpc", "sim")
 BANNED = {"std::thread": "sim::Go", "std::mutex": "sim::Mutex", "absl::Mutex": "sim::Mutex",
           "absl::BitGen": "sim::Random", "std::random_device": "sim::Random", "rand(": "sim::Random"}
-RETURNS_SUBRANGE = re.compile(r"\b(ranges::(?:equal_range|find_end|(?:stable_)?partition|remove(?:_if)?|rotate|search(?:_n)?|unique))\(")
+_SUBRANGE_ALGORITHMS = "equal_range|find_end|partition|stable_partition|remove|remove_if|rotate|search|search_n|unique"
+RETURNS_SUBRANGE = re.compile(rf"\b(ranges::(?:{_SUBRANGE_ALGORITHMS}))\(")
 # tools/ and report/ are include roots, too.
 _FULL_PATHS = {"runner": "tools/", "serve": "tools/", "wordcount": "tools/", "viewer": "report/"}
 
