@@ -136,16 +136,19 @@ FAKE_RULES='*:*:liveness' expect 1 'Step2B.Appends fails with seed' test 2B
 
 # Ctrl-C during the steps keeps the last report.
 FAKE_SLEEP=600000 exits 130 python3 - "$tool" <<'END'
-import os, pty, sys
+import contextlib, os, pty, sys
 child, terminal = pty.fork()
 if child == 0:
     os.execv(sys.argv[1], [sys.argv[1], "test", "2B"])
-while b" runs" not in os.read(terminal, 4096):
-    pass
+said = b""
+while b" runs" not in said:
+    said += os.read(terminal, 4096)
 os.write(terminal, b"\x03")
-code = os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
-print(os.read(terminal, 4096).decode())
-sys.exit(code)
+with contextlib.suppress(OSError):  # after the last line
+    while part := os.read(terminal, 4096):
+        said += part
+print(said.decode())
+sys.exit(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]))
 END
 says 'interrupted before it had a result'
 expect 0 'liveness: Step2B.Appends' report
