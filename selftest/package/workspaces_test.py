@@ -8,7 +8,6 @@ example of its help, so a new one cannot be forgotten. With --slow, only the pai
 import os
 import shlex
 import signal
-import socket
 import subprocess
 import sys
 import unittest
@@ -20,6 +19,7 @@ from installed import BUILD, InstalledCase
 from handout.files import write_files
 from handout.labs import ROOT, lab_of, load_labs
 from handout.tree import Edition, tree_of
+from selftest.serve.cluster import free_port
 from tools.install.package.sources import Sources
 from tools.launcher.table import LEARNER, STUDENT, read_table
 from tools.launcher.workspace import Kind
@@ -45,7 +45,7 @@ TRIALS = {
     "replay": Trial("Kv1A.PutAndGet --seed 1", "Kv1A.PutAndGet"),
     "play": Trial("stale-read", "Open this page in your browser", stage="3A", runs_on=True),
     "explain": Trial("Kv1A.PutAndGet --seed 1", "passes"),
-    "search": Trial("1A --seconds 1 --deviations 1 --html {work}/search.html", "runs"),
+    "search": Trial("1A --deviations 1 --html {work}/search.html", "runs"),
     "practice": Trial("1A", "1A.html"),
     "list": Trial("1A", "Kv1A.PutAndGet"),
     "submit": Trial("1A --out {work}/handin.zip",
@@ -80,13 +80,6 @@ def belongs(command, kind):
     if command.audience == LEARNER:
         return kind in FOLDERS or (command.name == "start" and kind is not Kind.HANDOUT)
     return command.audience == STUDENT
-
-
-def free_port():
-    """The servers also take some ports above this one."""
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return 10_000 + probe.getsockname()[1] % 200 * 100
 
 
 class WorkspacesTest(InstalledCase):

@@ -2,7 +2,6 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """./lab serve starts from the disks of an earlier release, and has their keys."""
 
-import os
 import re
 import signal
 import subprocess
@@ -11,9 +10,10 @@ import urllib.request
 
 from sample_case import BUILD, SampleCase, files_of
 
+from selftest.serve.cluster import PAGE_PORT, free_port
+
 SERVE = BUILD / "serve/raftlab_serve"
-PORT = 15000 + os.getpid() % 300 * 10  # below the ports of the other tests
-PAGE_PORT = PORT + 900
+PORT = free_port()
 
 
 class DisksTest(SampleCase):
@@ -40,7 +40,7 @@ class DisksTest(SampleCase):
         self.assertEqual(self.ask("get", "early"), "in the snapshot")
         self.assertEqual(self.ask("get", "late"), "in the log")
         self.assertEqual(self.ask("append", "late", "!"), "11")
-        request = urllib.request.Request(f"http://127.0.0.1:{PAGE_PORT}/run{token}", headers={"X-Raftlab": "1"})
+        request = urllib.request.Request(f"http://127.0.0.1:{PORT + PAGE_PORT}/run{token}", headers={"X-Raftlab": "1"})
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=120) as page:
             self.assertIn(b"leads term", page.read())
 

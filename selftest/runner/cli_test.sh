@@ -235,10 +235,10 @@ expect 3 'raft/lab.json: stages[0].share is missing' test 2A
 cp "$testdata/lab.json" "$work/root/raft/"
 
 # After Ctrl-C the tool prints the known results and writes the files.
-with FAKE_SLEEP=50
+with FAKE_SLEEP=50 FAKE_RULES=Raft2A.InitialElection:4:die-once
 "$tool" test 2A --seeds 1000 --json "$work/part.json" >"$work/said" 2>&1 &
 pid=$!
-sleep 1
+until [[ -e $FAKE_STATE/Raft2A.InitialElection.4 ]] || ! kill -0 $pid; do sleep 0.05; done  # the runs have begun
 kill -INT $pid
 wait $pid
 [[ $? == 130 ]] || fail "the exit code after Ctrl-C is not 130"

@@ -29,12 +29,12 @@ def await_true(what: str, look: Callable[[], Result]) -> Result:
     return result
 
 
-def free_port(offsets: Iterable[int] = (0,)) -> int:
-    """A port that is free with all these offsets. It lies below the ports that the system gives to clients."""
+def free_port() -> int:
+    """The first port of a cluster whose ports are all free. They lie below those that the system gives to clients."""
     while True:
-        port = random.SystemRandom().randrange(10000, 20000)
+        port = random.SystemRandom().randrange(10000, 30000)
         try:
-            for offset in offsets:
+            for offset in (*range(9), PAGE_PORT, *range(PEER_PORTS, PEER_PORTS + 9)):
                 with socket.socket() as probe:
                     probe.bind(("127.0.0.1", port + offset))
             return port
@@ -107,7 +107,7 @@ class Cluster:
         self._servers = children(self._process.pid)[int("--page" in options):]
 
     def _start(self, options: Iterable[str]) -> bool:
-        self.port = free_port([*range(9), PAGE_PORT, *range(PEER_PORTS, PEER_PORTS + 9)])
+        self.port = free_port()
         with self._said.open("w") as said:
             self._process = subprocess.Popen([*self._command, "--fresh", "--port", str(self.port), *options], stderr=said)
         try:

@@ -77,7 +77,7 @@ class DataTest(unittest.TestCase):
     def setUp(self):
         self.work = pathlib.Path(tempfile.mkdtemp())
         self.addCleanup(shutil.rmtree, self.work)
-        self.port = free_port([*range(9), *range(PEER_PORTS, PEER_PORTS + 9)])
+        self.port = free_port()
 
     def start(self, *options, data="data"):
         run = Run(self.work / data, self.port, *options)

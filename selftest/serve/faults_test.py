@@ -22,11 +22,13 @@ import tempfile
 import threading
 import time
 
+from cluster import free_port
+
 SERVE, LINEARIZE = sys.argv[1:3]
 SECONDS = float(sys.argv[3]) if len(sys.argv) > 3 else 60
 PAUSE = float(sys.argv[4]) if len(sys.argv) > 4 else 0.01
 SERVERS, CLIENTS, KEYS = 3, 8, 16
-PORT = 20000 + os.getpid() % 11000
+PORT = free_port()
 end = time.monotonic() + SECONDS
 history, faults, errors = [], [], []
 

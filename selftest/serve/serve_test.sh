@@ -9,7 +9,7 @@ program=$1
 command -v redis-cli >/dev/null || { echo "redis-cli is not installed"; exit 77; }
 work=$(mktemp -d)
 trap 'kill -INT "$cluster" 2>/dev/null; wait; rm -rf "$work"' EXIT
-port=$((20000 + $$ % 3600 * 3))  # below those that the system gives to clients
+port=$(cd "$(dirname "$0")" && python3 -Bc 'from cluster import free_port; print(free_port())')
 client() { timeout 60 redis-cli -p "$((port + $1))" "${@:2}"; }
 
 fail() {
@@ -36,26 +36,31 @@ start() { # [OPTION...]
   : >"$work/said"  # wait_for must not read the lines of an earlier cluster
   "$program" --port "$port" --data "$work/disks" "$@" >"$work/said" 2>&1 &
   cluster=$!
-  wait_for 'a leader'
+  wait_for 'Ctrl-C stops'
   read -r process leader < <(sed -nE 's/.*kill -9 ([0-9]+) +n([0-9]), a leader.*/\1 \2/p' "$work/said")
 }
 
+# The page shows only the last seconds, so look at each event when it is new.
+page_says() {
+  for _ in {1..50}; do page /run >"$work/run" && grep -qF "$1" "$work/run" && return; sleep 0.1; done
+  fail "the page does not say: $1"
+}
+
 start --page
+page_says "n$leader leads term"
 [[ $(client 0 set x 1) == OK ]] || fail "SET does not say OK"
 kill -9 "$process"
 other=$(((leader + 1) % 3))
 [[ $(client "$other" append x 23) == 3 ]] || fail "the others do not go on"
 wait_for "n$leader has ended"
+page_says "n$leader has ended"
 hint=$(sed -n 's,.*Bring it back with:  ./lab serve ,,p' "$work/said")
 eval "\"\$program\" $hint" || fail "the server cannot be brought back"
 wait_for "n$leader: comes back from its disk"
 [[ $(client "$leader" get x) == 123 ]] || fail "the server that came back does not know x"
+page_says "n$leader boots from its disk"
 
-# The page shows all that, and its buttons work.
-page /run >"$work/run"
-for event in "n$leader leads term" "n$leader has ended" "n$leader boots from its disk"; do
-  grep -qF "$event" "$work/run" || fail "the page does not say: $event"
-done
+# The page's buttons work.
 page / "kill $other" >"$work/run"
 wait_for "n$other has ended"
 page / "restart $other" >>"$work/run"
