@@ -171,6 +171,11 @@ class Everyday(SolutionCase):
                 self.use(files | {SERVER: include + files[SERVER], path: ""})
                 self.assertRegex(self.at_home(code=3), rf"A grader will not have {path}: its #include has .* a macro")
 
+    def test_a_cache_inside_the_folder_is_no_part_of_the_solution(self):
+        folder = self.start("1A")
+        write_files(folder, solution_of(LAB, "1A"))
+        self.run_in(folder, "env", f"XDG_CACHE_HOME={folder}/.cache", "raftlab", "test", "--seeds", "1", says="1A: 100.0 of")
+
     def test_a_drawn_tree_with_a_header_that_the_plan_misses(self):
         self.check_draws([next(seed for seed in range(100) if draw_tree(seed).unreachable)])
 

@@ -93,8 +93,8 @@ class ReadFiles {
   // `name` is as in Compilation::read.
   void Add(const std::string& name) {
     if (input_.texts.contains(name) || !seen_.insert(name).second) return;
-    const bool is_in_tree = !name.starts_with('/');
-    const std::string place = is_in_tree ? tree_.PlaceOf(name) : name;
+    const std::string place = name.starts_with('/') ? name : tree_.PlaceOf(name);
+    const bool is_in_tree = !name.starts_with('/') && !IsInCachedFramework(place);
     if (is_in_tree && given_.contains(name)) {
       // A student's folder may have a copy of a given header, which the compiler finds first.
       // The folder of a moved lab, such as a skeleton, has none.
@@ -132,6 +132,11 @@ class ReadFiles {
       if (auto path = DiskTree(folder).PathAt(place)) return path;
     }
     return std::nullopt;
+  }
+
+  // Without a writable home, the framework lies in a cache inside the student's folder.
+  bool IsInCachedFramework(const std::string& place) const {
+    return tree_.PathAt(framework_).has_value() && place.starts_with(framework_ + "/");
   }
 
   // In a handout, the build folder lies inside the student's tree.
