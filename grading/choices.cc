@@ -143,10 +143,12 @@ std::string StatedSeeds(const Course& course) {
   return course.grading.seeds > 0 ? absl::StrCat(course.grading.seeds) : "";
 }
 
-// Empty if the file cannot be read.
-std::string DigestOfKey(const std::string& path) {
+// Empty if the file is absent, private or no key. A fault of the disk must not pass for another key.
+absl::StatusOr<std::string> DigestOfKey(const std::string& path) {
   const absl::StatusOr<std::string> key = ReadKeyFile(path);
-  return key.ok() ? KeyCommitment(*key) : "";
+  if (key.ok()) return KeyCommitment(*key);
+  if (absl::IsInvalidArgument(key.status()) || access(path.c_str(), R_OK) != 0) return "";
+  return key.status();
 }
 
 bool BeginsWithSeedOf(const std::string& key, const StoredResult& result) {
@@ -201,7 +203,8 @@ struct SeedChooser {
     if (const std::string& stated = course.grading.key; !stated.empty()) {
       ASSIGN_OR_RETURN(const std::string key, ReadKeyFile(stated));
       if (last == nullptr || found.empty()) return stated;
-      return Overrides(*last, stage, KeyCommitment(key), DigestOfKey(found)) ? found : stated;
+      ASSIGN_OR_RETURN(const std::string stored, DigestOfKey(found));
+      return Overrides(*last, stage, KeyCommitment(key), stored) ? found : stated;
     }
     if (last == nullptr || !found.empty()) return found;
     return absl::InvalidArgumentError(
@@ -255,7 +258,8 @@ absl::StatusOr<std::string> KeepKey(const std::string& path, const GradeOptions&
   const std::string own = OwnKeyFile(options.out), digest = KeyCommitment(key);
   const bool is_named = !options.key.empty() || !course.grading.key.empty();
   if (!is_named) RETURN_IF_ERROR(MakeKeyFile(own, key));
-  if (DigestOfKey(own) != digest) {
+  ASSIGN_OR_RETURN(const std::string own_digest, DigestOfKey(own));
+  if (own_digest != digest) {
     RETURN_IF_ERROR(MakeFolder("--out", options.out + "/keys"));
     RETURN_IF_ERROR(
         MakeKeyFile(absl::StrCat(options.out, "/keys/", digest.substr(0, 12), ".key"), key));
@@ -370,7 +374,8 @@ absl::Status KeepChoices(const GradeOptions& options, const Course& course, Clas
       Print(absl::StrCat("Seeds come from ", std::filesystem::proximate(it.key, ignored).string(),
                          ".\n"));
     }
-    made.push_back({it.stage, DigestOfKey(course.grading.key), grades->seed_commitment});
+    ASSIGN_OR_RETURN(const std::string stated, DigestOfKey(course.grading.key));
+    made.push_back({it.stage, stated, grades->seed_commitment});
     const SeedProof proof = {it.stage, KeyCommitment(it.KeyFrom(key))};
     if (std::ranges::count(grades->seed_proofs, proof) == 0) grades->seed_proofs.push_back(proof);
   }
@@ -394,9 +399,9 @@ std::string SharedSeeds(const Course& course) {
 }
 
 bool DiffersFromAutograder(const GradeOptions& options, const Course& course) {
-  const std::string shared = DigestOfKey(SharedKeyFile(course, options.out));
+  const std::string shared = DigestOfKey(SharedKeyFile(course, options.out)).value_or("");
   return std::ranges::any_of(options.chosen.seeds, [&](const StageSeeds& it) {
-    return it.seeds != SharedSeeds(course) || DigestOfKey(it.key) != shared;
+    return it.seeds != SharedSeeds(course) || DigestOfKey(it.key).value_or("") != shared;
   });
 }
 
