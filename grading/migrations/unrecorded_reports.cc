@@ -27,8 +27,9 @@ absl::StatusOr<bool> KeepReportsOf(const std::string& out_dir, const std::string
   ASSIGN_OR_RETURN(const FolderEntries present, ListByKind(folder));
   bool has_copied = false;
   for (const std::string& name : reports) {
-    if (!present.files.contains(name)) continue;
     const std::string path = folder + name;
+    ASSIGN_OR_RETURN(const bool is_recorded, IsRecorded(path));
+    if (is_recorded || !present.files.contains(name)) continue;
     ASSIGN_OR_RETURN(const std::string text, ReadTextFile(path));
     for (std::string copy = absl::StrCat(out_dir, "/originals/reports", below, name);;
          copy += "+") {

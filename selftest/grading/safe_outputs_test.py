@@ -67,6 +67,13 @@ class SafeOutputs(unittest.TestCase):
         self.assertEqual((self.grades / "originals/reports/grades.csv").read_text(), "my notes")
         self.assertEqual(list(self.grades.rglob("*.kept*")), [])
 
+    def test_an_interrupted_first_export_is_not_taken_for_an_earlier_release(self):
+        record = self.grades / ".raftlab-written"
+        record.write_text("".join(line for line in record.read_text().splitlines(True) if "grades.html" not in line))
+        (self.grades / "grades.html").unlink()
+        self.assertNotIn("kept", self.tool("export all grades"))
+        self.assertFalse((self.grades / "originals").exists())
+
     def test_no_output_replaces_an_input(self):
         texts = {"grades/course.key": "k" * 64, "grades/roster.csv": "login\nada\n", "other.csv": "login\nada\n"}
         for path, text in texts.items():
