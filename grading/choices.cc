@@ -3,6 +3,7 @@
 #include "grading/choices.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <filesystem>
 #include <map>
 #include <set>
@@ -147,7 +148,12 @@ std::string StatedSeeds(const Course& course) {
 absl::StatusOr<std::string> DigestOfKey(const std::string& path) {
   const absl::StatusOr<std::string> key = ReadKeyFile(path);
   if (key.ok()) return KeyCommitment(*key);
-  if (absl::IsInvalidArgument(key.status()) || access(path.c_str(), R_OK) != 0) return "";
+  std::error_code ignored;
+  const bool is_no_key =
+      absl::IsInvalidArgument(key.status()) || std::filesystem::is_directory(path, ignored);
+  const bool is_out_of_reach =
+      access(path.c_str(), R_OK) != 0 && (errno == ENOENT || errno == ENOTDIR || errno == EACCES);
+  if (is_no_key || is_out_of_reach) return "";
   return key.status();
 }
 

@@ -63,6 +63,14 @@ class ChoicesTest(unittest.TestCase):
             path.unlink()
         self.assertIn("pass that key once with --key", self.grade("1A", code=2))
 
+    def test_a_named_key_serves_whatever_lies_in_place_of_the_folders_own(self):
+        for name, make in (("empty", Path.touch), ("folder", Path.mkdir), ("link", lambda it: it.symlink_to("gone"))):
+            with self.subTest(name):
+                (self.work / name).mkdir()
+                make(self.work / name / "course.key")
+                self.grade("1A", "--seeds", "1", "--key", "own.key", out=name)
+                self.assertEqual(len(list((self.work / name / "keys").iterdir())), 1)
+
     def races(self):
         """The choice of each stage's last run."""
         runs = sorted(self.work.glob("grades/received/ada/*/run-*.json"))
