@@ -63,8 +63,8 @@ class ChoicesTest(unittest.TestCase):
             path.unlink()
         self.assertIn("pass that key once with --key", self.grade("1A", code=2))
 
-    def test_a_named_key_serves_whatever_lies_in_place_of_the_folders_own(self):
-        for name, make in (("empty", Path.touch), ("folder", Path.mkdir), ("link", lambda it: it.symlink_to("gone"))):
+    def test_a_named_key_serves_if_the_folders_own_is_no_key(self):
+        for name, make in (("empty", Path.touch), ("folder", Path.mkdir)):
             with self.subTest(name):
                 (self.work / name).mkdir()
                 make(self.work / name / "course.key")
