@@ -24,6 +24,7 @@
 #include "report/story/event_words.h"
 #include "report/story/seen_events.h"
 #include "report/story/story_text.h"
+#include "report/text/failure_story.h"
 #include "sim/limits.h"
 #include "sim/races/lifetimes.h"
 #include "sim/variable_hooks.h"
@@ -37,7 +38,8 @@ namespace {
 constexpr char kPluginFile[] = "libraftlab_variables.so";
 constexpr size_t kDecodedChars = 200;
 constexpr int64_t kInspectionCpuSeconds = 2;
-constexpr int64_t kServiceInspectionCpuSeconds = 10;
+// The long tests of lab 4 need about half of this.
+constexpr int64_t kServiceInspectionCpuSeconds = 20;
 // A key in a run's statistics.
 constexpr char kHasServiceInspector[] = "has service inspector";
 
@@ -123,8 +125,10 @@ Inspector& ServiceInspectorOfRun() {
   return *inspector;
 }
 
-ReportSection NoteOnGivingUp(const std::string& reason) {
-  return {ReportSection::Kind::kWarnings, "your variables", {"The recorder gave up: " + reason}};
+std::string WhyUnusable(const RunResult& repeat, bool is_same_run) {
+  if (is_same_run) return "the servers' fields could not be read";
+  return repeat.rule.id == run_rules::kRealTime.id ? "this run is too long to record"
+                                                   : "the recorded run took a different course";
 }
 
 NodeId AccusedIn(const RunResult& result) {
@@ -287,10 +291,9 @@ void Inspect(Recorder& recorder, const Incident& incident, World& world, RunResu
   }
   result->evidence = found.evidence;
   result->detail = {found.culprit, found.finding, found.fields};
-  if (!result->by_real_clock || !ServiceInspectorOfRun()) return;
-  result->evidence.sections.push_back(NoteOnGivingUp(
-      absl::StrFormat("it ran out of CPU time at %.3f s of this run, so later evidence is missing.",
-                      static_cast<double>(result->virtual_time) / 1e9)));
+  if (result->by_real_clock && ServiceInspectorOfRun())
+    result->evidence.sections.push_back(
+        NoteOnMissingEvidence("the recorded run ran out of memory"));
 }
 
 Answer FinishRecorder(Recorder* recorder, NodeId accused) {
@@ -350,9 +353,7 @@ Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<
   if (!is_same_run || !is_inspected) {
     const bool has_died = !is_same_run && repeat.stats.empty();
     if (!repeat.stats.contains(kHasServiceInspector) && !has_died) return {};
-    return {.evidence = {.sections = {NoteOnGivingUp(
-                             is_same_run ? "it could not read the servers' fields."
-                                         : "the recorded run took a different course.")}}};
+    return {.evidence = {.sections = {NoteOnMissingEvidence(WhyUnusable(repeat, is_same_run))}}};
   }
   // The report of a race tells no events, even if its run went on and failed.
   if (options.variation.stop_at == run_rules::kNoRace.id) {

@@ -56,8 +56,8 @@ void InspectOnlyAbove(const std::vector<std::string_view>& classes);
 bool IsRunRecorded();
 
 bool CanBeInspected(const RunResult& result);
-// Repeats a run for its evidence, with a limit on its CPU time. Of a longer run, only an inspector sees
-// the beginning. Finds nothing without the plugin, or if the repeat ends with another hash than `hash`.
+// Repeats a run for its evidence, with a limit on its CPU time. Finds nothing without the plugin, or if
+// the repeat ends with another hash than `hash`, as it does at that limit. Of a service, it then says why.
 Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<uint64_t> hash);
 
 // A test that starts over with empty disks calls this with the last line of its log.

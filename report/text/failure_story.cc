@@ -25,6 +25,7 @@ constexpr int64_t kMostOpeningRows = 5;
 constexpr int64_t kMostListingRows = 6;
 // For an assertion's own text, or a grave C++ error. No events follow them.
 constexpr int64_t kMostOwnRows = 13;
+constexpr char kMissingEvidenceTitle[] = "missing evidence";
 
 ReportSection* Find(Sections& report, SectionKind kind) {
   const auto section = std::ranges::find(report, kind, &ReportSection::kind);
@@ -125,7 +126,18 @@ std::string TakeEvents(bool has_list, Sections& report) {
   return "";
 }
 
+std::string TakeNoteOnMissingEvidence(Sections& report) {
+  const auto note = std::ranges::find(report, kMissingEvidenceTitle, &ReportSection::title);
+  return note == report.end() ? "" : Wrapped(TakeFirstLine(&*note), "");
+}
+
 }  // namespace
+
+ReportSection NoteOnMissingEvidence(const std::string& reason) {
+  return {SectionKind::kWarnings,
+          kMissingEvidenceTitle,
+          {absl::StrCat("Some evidence is missing, because ", reason, ".")}};
+}
 
 FailureStory StoryOf(std::vector<ReportSection> report, const StoryLabels& run) {
   std::vector<std::string> labels = {run.rule.empty() ? "" : "rule " + run.rule, run.price,
@@ -143,6 +155,7 @@ FailureStory StoryOf(std::vector<ReportSection> report, const StoryLabels& run) 
     if (const std::string events = TakeEvents(has_list, report); !events.empty())
       text += "\n" + events;
   }
+  text += TakeNoteOnMissingEvidence(report);
   const ReportSection* const hint = Find(report, SectionKind::kHint);
   return {
       absl::StrCat(run.test, run.is_crash ? " crashes" : " fails", " with seed ", run.seed, "."),

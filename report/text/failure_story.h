@@ -29,6 +29,9 @@ struct StoryLabels {
   std::string price = {};  // such as "costs 4.0 points in 2A"
 };
 
+// For a report whose run could not be recorded. Its story tells this, too.
+ReportSection NoteOnMissingEvidence(const std::string& reason);
+
 // REQUIRES: the report has a headline and a message.
 FailureStory StoryOf(std::vector<ReportSection> report, const StoryLabels& run);
 

@@ -12,6 +12,7 @@
 #include "absl/strings/str_split.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "report/text/failure_story.h"
 #include "report/text/layout.h"
 #include "report/text/wrap.h"
 #include "runner/campaign.h"
@@ -121,6 +122,7 @@ TEST(ScreenTest, FortyLongReportsLeaveOneStoryOnTheScreen) {
           BrokenBy(absl::StrCat("Raft2A.T", i), "2A", Verdict::kSafety, absl::StrCat("rule", i)));
       auto& report = results.back().runs.front().sections = LongReport("n0 is wrong: " + value);
       std::ranges::find(report, Part::kStory, &sim::ReportSection::kind)->lines.resize(9);
+      sim::AddSection(sim::NoteOnMissingEvidence("this run is too long to record"), &report);
     }
     const std::string screen = ScreenOf(results);
     size_t rows = 0;
@@ -128,7 +130,7 @@ TEST(ScreenTest, FortyLongReportsLeaveOneStoryOnTheScreen) {
       rows += (line.size() + 99) / 100;
     EXPECT_LE(rows, kMostRows);
     for (const char* text : {"of 100.0 points", "n0 is wrong", "writes 8", "the hint",
-                             "39 other mistakes", "Next: test again"})
+                             "too long to record", "39 other mistakes", "Next: test again"})
       EXPECT_THAT(screen, HasSubstr(text));
     for (const char* text :
          {"facts", "code", "separate-mistake", "side-findings", "states", "events", "output"})
@@ -148,6 +150,16 @@ TEST(StoryTest, TellsThePinnedFactAndLeavesTheRestToTheReport) {
             "n0 gets Vote\n");
   EXPECT_EQ(sim::WholeReportText(story.rest),
             "safety: Raft2A.One, seed 1, at 0.5 s of virtual time\n  seen:\n    n2 is down.\n");
+}
+
+TEST(StoryTest, SaysOnceThatEvidenceIsMissing) {
+  const sim::FailureStory story =
+      StoryOf({.sections = {{Part::kMessage, "", {"n0 is wrong."}},
+                            {Part::kWarnings, "warnings", {"n1 is slow."}},
+                            sim::NoteOnMissingEvidence("the run is long")}});
+  EXPECT_EQ(story.text, "n0 is wrong.\nSome evidence is missing, because the run is long.\n");
+  EXPECT_THAT(sim::WholeReportText(story.rest),
+              testing::AllOf(HasSubstr("n1 is slow."), Not(HasSubstr("missing"))));
 }
 
 TEST(StoryTest, OnlyAShortFactGetsAnExtraRow) {

@@ -28,10 +28,10 @@ def output_of(*command, **variables):
 
 
 class Case(unittest.TestCase):
-    def story(self, number, run=""):
-        """Returns the screen of "TEST SEED", by default the known bug's witness, in one line."""
+    def story(self, number):
+        """Returns the screen of the known bug's witness, in one line."""
         [bug] = matching(ROOT, f"tests/*/known_bugs/{number}_*.bug")
-        test, seed = (run or re.search(r"(?m)^Witness: (.*)", bug.read_text())[1]).split()
+        test, seed = re.search(r"(?m)^Witness: (.*)", bug.read_text())[1].split()
         self.replay = [*program_with(bug.parents[1].name, bug.stem), "--replay", test, "--seed", seed]
         return " ".join(output_of(*self.replay, "--story").split())
 
@@ -88,9 +88,7 @@ class Long(Case):
         self.assertNotIn("move of shard", story)
 
     def test_too_much_data_names_the_group_the_shards_and_the_line(self):
-        # The witness is so long that a slow machine reaches the recorder's limit of CPU time.
-        story = self.story("M13", run="Shard4B.DeletedEverywhere 1")
-        self.assertRegex(story, r"\(group 100\) still holds shards \d.* -> kAbsent Apply \(")
+        self.assertRegex(self.story("M13"), r"\(group 100\) still holds shards \d.* -> kAbsent Apply \(")
 
     def test_an_early_adoption_is_named(self):
         self.assertRegex(self.story("M56"), r"Group \d+ adopted configuration \d+ before shard \d had arrived")

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "labgob/json.h"
+#include "report/text/failure_story.h"
 #include "report/text/layout.h"
 #include "runner/pool.h"
 #include "runner/solution/local_build.h"
@@ -40,7 +41,7 @@ std::vector<sim::ReportSection> SectionsOfRepeat(const Launch& launch, const Run
 // tests/harness/replay.h explains the options. Any trouble only costs this evidence.
 sim::VariableEvidence EvidenceOfVariables(const std::string& program, const Run& run) {
   const bool is_hurried = InterruptSignal() != 0;  // Ctrl-C asks for the report now
-  const absl::Duration timeout = absl::Seconds(is_hurried ? 3 : 30);
+  const absl::Duration timeout = absl::Seconds(is_hurried ? 3 : 60);
   std::vector<std::string> command = {program, "--replay", run.test, "--seed",
                                       absl::StrCat(run.seed)};
   command.insert(command.end(),
@@ -48,11 +49,8 @@ sim::VariableEvidence EvidenceOfVariables(const std::string& program, const Run&
   if (!run.stop_at.empty()) command.insert(command.end(), {"--stop-at", run.stop_at});
   auto json =
       labgob::ParseJson(OutputOf(command, timeout, /*is_interruptible=*/!is_hurried).value_or(""));
-  if (!json.ok() && !is_hurried) {
-    return {.sections = {{sim::ReportSection::Kind::kWarnings,
-                          "your variables",
-                          {"The recorder gave up: its repeat of this run did not finish."}}}};
-  }
+  if (!json.ok() && !is_hurried)
+    return {.sections = {sim::NoteOnMissingEvidence("the recorded run did not finish")}};
   if (!json.ok()) return {};
   return labgob::FromJson<sim::VariableEvidence>(*std::move(json))
       .value_or(sim::VariableEvidence());
