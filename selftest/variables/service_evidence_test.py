@@ -2,12 +2,15 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Reports of labs 3 and 4 show where a service went wrong, and find nothing in a correct one."""
 
+import contextlib
 import json
 import os
 import random
 import re
+import resource
 import shlex
 import subprocess
+import time
 import unittest
 from pathlib import Path
 
@@ -27,13 +30,25 @@ def output_of(*command, **variables):
     return subprocess.run(command, env=os.environ | variables, capture_output=True, text=True, check=False).stdout
 
 
+def output_without_time_to_record(*command):
+    """Lowers the CPU limit of the recorded repeat, which is the only child that has the recorder's plugin."""
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
+        while process.poll() is None:
+            for child in output_of("pgrep", "-P", str(process.pid)).split():
+                with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+                    if "libraftlab_variables" in Path(f"/proc/{child}/maps").read_text():
+                        resource.prlimit(int(child), resource.RLIMIT_CPU, (1, resource.getrlimit(resource.RLIMIT_CPU)[1]))
+            time.sleep(0.05)
+        return process.stdout.read()
+
+
 class Case(unittest.TestCase):
-    def story(self, number):
+    def story(self, number, run=output_of):
         """Returns the screen of the known bug's witness, in one line."""
         [bug] = matching(ROOT, f"tests/*/known_bugs/{number}_*.bug")
         test, seed = re.search(r"(?m)^Witness: (.*)", bug.read_text())[1].split()
         self.replay = [*program_with(bug.parents[1].name, bug.stem), "--replay", test, "--seed", seed]
-        return " ".join(output_of(*self.replay, "--story").split())
+        return " ".join(run(*self.replay, "--story").split())
 
     def finds_difference(self, program, test, **variables):
         """Only a difference between replicas gives a passing run any facts or events."""
@@ -89,6 +104,10 @@ class Long(Case):
 
     def test_too_much_data_names_the_group_the_shards_and_the_line(self):
         self.assertRegex(self.story("M13"), r"\(group 100\) still holds shards \d.* -> kAbsent Apply \(")
+
+    def test_a_run_that_is_too_long_to_record_says_so(self):
+        story = self.story("M13", run=output_without_time_to_record)
+        self.assertRegex(story, r"rule shard.delete-moved.* evidence is missing, because this run is too long to record")
 
     def test_an_early_adoption_is_named(self):
         self.assertRegex(self.story("M56"), r"Group \d+ adopted configuration \d+ before shard \d had arrived")
