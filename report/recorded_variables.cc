@@ -38,7 +38,8 @@ namespace {
 constexpr char kPluginFile[] = "libraftlab_variables.so";
 constexpr size_t kDecodedChars = 200;
 constexpr int64_t kInspectionCpuSeconds = 2;
-// The long tests of lab 4 need about half of this.
+// Shard4B.Challenge1Delete needs about half of this. The runner's timeout must stay well above it
+// (EvidenceOfVariables).
 constexpr int64_t kServiceInspectionCpuSeconds = 20;
 // A key in a run's statistics.
 constexpr char kHasServiceInspector[] = "has service inspector";

@@ -32,12 +32,13 @@ def output_of(*command, **variables):
 
 def output_without_time_to_record(*command):
     """Lowers the CPU limit of the recorded repeat, which is the only child that has the recorder's plugin."""
+    _, hard_limit = resource.getrlimit(resource.RLIMIT_CPU)  # stays, because it kills without a result
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
         while process.poll() is None:
             for child in output_of("pgrep", "-P", str(process.pid)).split():
                 with contextlib.suppress(FileNotFoundError, ProcessLookupError):
                     if "libraftlab_variables" in Path(f"/proc/{child}/maps").read_text():
-                        resource.prlimit(int(child), resource.RLIMIT_CPU, (1, resource.getrlimit(resource.RLIMIT_CPU)[1]))
+                        resource.prlimit(int(child), resource.RLIMIT_CPU, (1, hard_limit))
             time.sleep(0.05)
         return process.stdout.read()
 
@@ -107,7 +108,8 @@ class Long(Case):
 
     def test_a_run_that_is_too_long_to_record_says_so(self):
         story = self.story("M13", run=output_without_time_to_record)
-        self.assertRegex(story, r"rule shard.delete-moved.* evidence is missing, because this run is too long to record")
+        self.assertRegex(story, r"rule shard.delete-moved.* evidence is missing, "
+                                r"because this run is too long to record")
 
     def test_an_early_adoption_is_named(self):
         self.assertRegex(self.story("M56"), r"Group \d+ adopted configuration \d+ before shard \d had arrived")
