@@ -15,7 +15,7 @@ SAMPLES = ROOT / "selftest/releases/samples"
 BUILD = Path(os.environ["RAFTLAB_BUILD"])
 STAFF_TOOL = BUILD / "grading/raftlab_staff"
 RELEASES = ("62a7c7d", "0218729", "3cfb6420", "7d3ec6a7", "229f2654", "976fb4c4", "fc0ba328", "47b1ae58", "772a2dc6",
-            "de837617", "2ac824e0")
+            "de837617", "2ac824e0", "f45411af")
 
 
 def releases_with(sample: str) -> list[str]:

@@ -27,9 +27,9 @@ _HELPERS = [
     ("namespace @ { int Size(); }", "int @::Size() { return 1; }", "@::Size()"),
 ]
 _TEXTS = {"svg": '<svg xmlns="http://www.w3.org/2000/svg"/>\n', "csv": "key,value\r\nk,1\r\n", "txt": "A trace.\n"}
-_PICTURES = {"png": b"\x89PNG\r\n\x1a\n"}
-_OTHER_BINARIES = {"PNG": _PICTURES["png"], "jpg": b"\xff\xd8\xff\xe0", "gif": b"GIF89a", "pdf": b"%PDF-1.4\r",
-                   "zip": b"PK\x03\x04"}
+_PNG = b"\x89PNG\r\n\x1a\n"
+_BINARIES = {"png": _PNG, "PNG": _PNG, "jpg": b"\xff\xd8\xff\xe0", "gif": b"GIF89a", "pdf": b"%PDF-1.4\r",
+             "zip": b"PK\x03\x04"}
 _LINKS = ["[A file](@)", "![A figure](@)", '<a href="@">A file</a>', "[A file](./@)", '<img src="@">',
           "[A file][@]\n\n[@]: @"]
 
@@ -39,22 +39,20 @@ def draw_course(seed: int) -> Files:
     released = random.choice(STAGES[:-1])
     settings = Syllabus(random, with_marks=random.random() < 0.5).as_toml(
         released=released, skeleton=random.choice(["guided", "bare"]), races=random.choice(["warning", "rule"]))
-    # Some releases refuse a whole handout for one binary file, so every other course has only PNG pictures.
-    binaries = _PICTURES | (_OTHER_BINARIES if seed % 2 else {})
     files = {"course.toml": settings, "notes.txt": "zzSecret\n", f"{_TESTS}unused.csv": "zzSecret\n",
              f"{_TESTS}unused.h": "// zzSecret\n", f"{_PAGES}figures/unused.txt": "zzSecret\n"}
-    files |= _draw_page(random, random.choice(["weeks", "guides/setup", f"{released}-notes"]), "Public", binaries)
-    files |= _draw_page(random, random.choice(["1C-notes", "1C/notes"]), "Later", binaries)
-    files |= _draw_page(random, random.choice(["private/exam", "hidden-exam"]), "Secret", binaries)
+    files |= _draw_page(random, random.choice(["weeks", "guides/setup", f"{released}-notes"]), "Public")
+    files |= _draw_page(random, random.choice(["1C-notes", "1C/notes"]), "Later")
+    files |= _draw_page(random, random.choice(["private/exam", "hidden-exam"]), "Secret")
     files |= _draw_test(random, released, "own", "Public", helper_count=8)
     if random.random() < 0.5:
         return files | _draw_test(random, "1C", "own", "Later", helper_count=2)
     return files | _draw_test(random, "1A", "hidden", "Secret", helper_count=2)
 
 
-def _draw_page(random: Random, name: str, audience: str, binaries: dict[str, bytes]) -> Files:
+def _draw_page(random: Random, name: str, audience: str) -> Files:
     contents = _TEXTS | {suffix: text_of(start + b"\0\r\n" + random.randbytes(200))
-                         for suffix, start in binaries.items()}
+                         for suffix, start in _BINARIES.items()}
     files, paragraphs = {}, [f"# Notes zz{audience}"]
     for suffix, text in contents.items():
         path = f"{random.choice(['figures', 'figures', 'files'])}/item-{random.randrange(10**6)}.{suffix}"

@@ -17,7 +17,7 @@ from handout.files import Files, bytes_of, plain_text, read_text, sha256_of, tex
 CONTENTS, SETTING = "contents", "setting"
 INTACT, NORMALISED = "intact", "with other line ends"
 OUR_PAGE = "our page, with the public tests and no private text"
-STAGE_PAGE = re.compile(r"handout/pages/(\d[A-Z])\.md")
+_STAGE_PAGE = re.compile(r"handout/pages/(\d[A-Z])\.md")
 
 
 def read_archive(path: Path) -> Files:
@@ -37,7 +37,7 @@ def _leaves(path: str, value: object) -> Iterator[tuple[str, str]]:
 
 
 def _is_public_page(path: str, text: str, tests: list[str]) -> bool:
-    page = STAGE_PAGE.fullmatch(path)
+    page = _STAGE_PAGE.fullmatch(path)
     if not page or re.search("(?i)zzSecret|zzLater", text):
         return False
     return all(f"`{test}`" in text for test in tests if f"{page[1]}." in test)

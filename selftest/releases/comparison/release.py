@@ -12,6 +12,8 @@ from handout.usage_error import UsageError
 
 Version = tuple[int, ...]
 
+_OLDEST = (0, 23, 0)  # the generated cases use the settings and the stored formats of this release
+
 
 def commit_named(name: str) -> str:
     """Returns the full hash, or "" if this clone lacks the commit."""
@@ -49,6 +51,9 @@ class Release:
         if not number:
             raise UsageError(f"{launcher} --version prints no version of Raftlab.")
         self.version: Version = tuple(map(int, number.groups()))
+        if self.version < _OLDEST:
+            raise UsageError(f"{self.title} is too old for these cases, which need {'.'.join(map(str, _OLDEST))}. "
+                             "Use the comparison of the release that followed it.")
 
     def run(self, folder: Path, *words: str) -> int:
         """Returns the exit code. Messages may be reworded in any release, so they are only logged."""

@@ -28,9 +28,7 @@ _OLD_CELLS = ["", "", "", "", "", "7.5", "-", "EX"]
 class Export:
     words: list[str]
     roster: str
-    rows: list[list[str]]  # of the roster
-    own_title: str = ""    # of the column whose title was drawn; empty if the assignment has no column
-    other_title: str = ""  # of a column that has the assignment's name, but is for other work
+    own_title: str = ""  # of the column whose title was drawn; empty if the assignment has no column
 
 
 class Rosters(Case):
@@ -42,18 +40,18 @@ class Rosters(Case):
         self._syllabus = Syllabus(random, with_marks=False)
         self._students = draw_students(random, 8)
         # One student has handed in nothing, and each grade of another one needs review.
-        self.absent, self.in_review = self._students[:2]
-        self._uploads = [Upload(student.login, "broken" if student == self.in_review else random.choice(BUILDING),
+        _, in_review, *_ = self._students
+        self._uploads = [Upload(student.login, "broken" if student == in_review else random.choice(BUILDING),
                                 assignment.stages, assignment.due)
                          for student in self._students[1:] for assignment in self._syllabus.assignments]
         exports = [*map(self._draw_gradebook, ["canvas"] * 4 + ["moodle"] * 2), self._draw_worksheet()]
-        self.exports = {" ".join(filter(None, [f"{export.words[0]}-{number}", export.own_title])): export
-                        for number, export in enumerate(exports)}
+        self._exports = {" ".join(filter(None, [f"{export.words[0]}-{number}", export.own_title])): export
+                         for number, export in enumerate(exports)}
 
     def run(self, release: Release, folder: Path) -> Outcome:
         write_files(folder, {"course/course.toml": self._syllabus.as_toml()})
         outcome = {}
-        for number, (name, export) in enumerate(self.exports.items()):
+        for number, (name, export) in enumerate(self._exports.items()):
             # A folder remembers the columns of its exports, but these rosters are those of different courses.
             shutil.rmtree(folder / "grades", ignore_errors=True)
             store_uploads(release, self._uploads, folder / "grades")
@@ -89,7 +87,7 @@ class Rosters(Case):
         if random.random() < 0.7:
             words += ["--stage", varied.key]
         rows = self._canvas_rows(titles) if platform == "canvas" else self._moodle_rows(titles)
-        return Export(words, saved_table(random, rows), rows, own, other)
+        return Export(words, saved_table(random, rows), own)
 
     def _canvas_rows(self, titles: list[str]) -> list[list[str]]:
         random = self._random
@@ -114,4 +112,4 @@ class Rosters(Case):
                 *([f"Participant {student.id}", student.name, student.login, student.email, random.choice(["", "3.00"]),
                    maximum, ""] for student in self._students)]
         stage = random.choice([assignment.name, assignment.key])
-        return Export(["worksheet", "grades", "--stage", stage], saved_table(random, rows), rows)
+        return Export(["worksheet", "grades", "--stage", stage], saved_table(random, rows))

@@ -14,8 +14,6 @@ from syllabus import Assignment, Syllabus, time_text
 
 from handout.files import write_files
 
-NOBODY = "nobody"  # a name in adjustments.csv
-
 _STUDENTS = 30
 _ADJUSTMENTS = ["+5", "add 2.5", "-10", "+20%", "-20%", "set 70", "20", "ok", "excused"]
 
@@ -35,9 +33,9 @@ class Semester(Case):
                         for submission in dict.fromkeys(self.submission_of.values())
                         for assignment in self.syllabus.assignments
                         for _ in range(random.choices([0, 1, 2, 3], [1, 12, 3, 1])[0])]
-        self.tables = {"roster": self._roster(), "deadlines": self._draw_deadlines(),
-                       "adjustments": self._draw_adjustments()}
-        self._files = {f"grades/{name}.csv": saved_table(random, rows) for name, rows in self.tables.items()}
+        tables = {"roster": self._roster(), "deadlines": self._draw_deadlines(),
+                  "adjustments": self._draw_adjustments()}
+        self._files = {f"grades/{name}.csv": saved_table(random, rows) for name, rows in tables.items()}
         if self.has_course:
             self._files["course/course.toml"] = self.syllabus.as_toml()
 
@@ -117,7 +115,7 @@ class Semester(Case):
         random = self._random
         rows = [[self._draw_mention(random.choice(self.students)), random.choice(STAGES), points, "a reason"]
                 for points in _ADJUSTMENTS]
-        rows += [[group, random.choice(STAGES), "+3", "a reason"] for group in ("", "pair0", NOBODY)
+        rows += [[group, random.choice(STAGES), "+3", "a reason"] for group in ("", "pair0", "nobody")
                  if self._happens(0.4)]
         return [["submission", "stage", "points", "comment"], *rows]
 

@@ -21,8 +21,6 @@ STAGES = ["1A", "1B", "1C"]
 _BUGS = {"doubtful": "F10_doubt_at_once", "greedy": "L01_takes_a_held_lock"}
 BUILDING = ["right", *_BUGS]
 SOLUTIONS = [*BUILDING, "broken"]
-# In a log, all results of one command have the same time. Like that time, this one is after all deadlines.
-_TIME_OF_GRADING = int(datetime(2026, 1, 1).timestamp())
 
 
 def _files_of(solution: str) -> Files:
@@ -57,29 +55,25 @@ class Upload:
 def store_uploads(release: Release, uploads: list[Upload], grades: Path) -> None:
     """Copies the release's own results under other names and times, like bench/roster.sh."""
     originals = graded_solutions(release)
-    grades.mkdir(exist_ok=True)
-    shutil.copy(originals / "grades.json", grades)
-    has_log = (originals / "received/log.json").exists()  # since 0.23.0
-    if has_log:
-        (grades / "received").mkdir()
-        shutil.copy(originals / "received/log.json", grades / "received")
+    (grades / "received").mkdir(parents=True)
+    for path in ("grades.json", "received/log.json"):
+        shutil.copy(originals / path, grades / path)
     for upload in uploads:
         for stage in upload.stages:
             [original] = originals.glob(f"received/{upload.solution}/{stage}-*")
-            store = _store_record if has_log else _store_result
-            store(upload, original, grades / "received" / upload.submission / original.name)
+            _store_record(upload, original, grades / "received" / upload.submission / original.name)
 
 
-def _receipt_of(upload: Upload, no_time: int | None) -> dict[str, object]:
+def _receipt_of(upload: Upload) -> dict[str, object]:
     return {"assignment": upload.stages[-1], "stages": upload.stages, "late": upload.is_flagged_late,
-            "time": int(upload.time.timestamp()) if upload.time else no_time, "draft": upload.is_draft,
+            "time": int(upload.time.timestamp()) if upload.time else None, "draft": upload.is_draft,
             "has_our_solution": False}
 
 
 def _store_record(upload: Upload, original: Path, copy: Path) -> None:
     document = json.loads((original.parent / "receipts.json").read_bytes())
     [record] = (it for it in document["records"] if original.name.startswith(f"{it['stage']}-"))
-    receipt = record["receipts"][0] | _receipt_of(upload, no_time=None)
+    receipt = record["receipts"][0] | _receipt_of(upload)
     path = copy.parent / "receipts.json"
     records = json.loads(path.read_bytes())["records"] if path.exists() else []
     if copy.exists():  # the same files again, which add a receipt to their record
@@ -89,20 +83,6 @@ def _store_record(upload: Upload, original: Path, copy: Path) -> None:
         shutil.copytree(original, copy)
         records.append(record | {"source": f"class/{upload.submission}", "receipts": [receipt]})
     path.write_text(json.dumps(document | {"submission": upload.submission, "records": records}))
-
-
-def _store_result(upload: Upload, original: Path, copy: Path) -> None:
-    is_repeated = copy.exists()  # the same files again, which add a receipt to their result
-    if not is_repeated:
-        shutil.copytree(original, copy)
-    result = json.loads((copy / "grade.json").read_bytes())
-    [origin] = result["origins"]
-    receipt = origin["arrivals"][0] | _receipt_of(upload, no_time=0)
-    receipts = [*origin["arrivals"], receipt] if is_repeated else [receipt]
-    origin.update(submission=upload.submission, assignment=upload.stages[-1], handed_in=receipt["time"],
-                  arrivals=receipts, graded=_TIME_OF_GRADING)
-    result.update(submission=upload.submission, source=f"class/{upload.submission}")
-    (copy / "grade.json").write_text(json.dumps(result))
 
 
 class Solutions(Case):
