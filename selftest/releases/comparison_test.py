@@ -18,7 +18,7 @@ import corrections  # noqa: E402
 from outcome import differences, table_output  # noqa: E402
 from publishing import Publishing  # noqa: E402
 
-COURSE = Publishing("course", {}, with_build=False)
+COURSE = Publishing("course", {}, "1A", with_build=False)
 
 
 def table(name, text):

@@ -10,6 +10,7 @@ import fnmatch
 import shutil
 import sys
 import tempfile
+import tomllib
 from collections import defaultdict
 from collections.abc import Iterator
 from pathlib import Path
@@ -36,11 +37,10 @@ def all_cases(seeds: int) -> Iterator[Case]:
     yield Downloads()
     yield from map(Semester, range(1, seeds + 1))
     yield from map(Rosters, range(1, seeds + 1))
-    for seed in range(1, seeds // _SEEDS_PER_COURSE + 1):
-        yield Publishing(f"course-{seed}", draw_course(seed), with_build=True)
+    yield from map(draw_course, range(1, seeds // _SEEDS_PER_COURSE + 1))
     # Building its custom lab would rebuild the framework.
     sample = read_archive(ROOT / "selftest/releases/samples/course-all-features.tar.xz")
-    yield Publishing("course-sample", sample, with_build=False)
+    yield Publishing("course-sample", sample, tomllib.loads(sample["course.toml"])["released"], with_build=False)
 
 
 def compare(case: Case, earlier: Release, later: Release, work: Path) -> list[Difference]:

@@ -3,6 +3,7 @@
 
 from random import Random
 
+from publishing import TOP, Publishing
 from submissions import STAGES
 from syllabus import Syllabus
 
@@ -30,24 +31,45 @@ _TEXTS = {"svg": '<svg xmlns="http://www.w3.org/2000/svg"/>\n', "csv": "key,valu
 _PNG = b"\x89PNG\r\n\x1a\n"
 _BINARIES = {"png": _PNG, "PNG": _PNG, "jpg": b"\xff\xd8\xff\xe0", "gif": b"GIF89a", "pdf": b"%PDF-1.4\r",
              "zip": b"PK\x03\x04"}
+# The reference must meet each limit. False turns the budget off.
+_LIMITS: dict[str, list[object]] = {"kvserver.speed": ["5 ms", "20 ms", False],
+                                    "kvserver.wait-in-peace": [300, [2000], False]}
+_ARCHIVES = [f"https://example.edu/systems/raftlab-linux-{processor}.tar.gz" for processor in ("x86_64", "aarch64")]
+_TOP_FILES = ["AGENTS.md", ".editorconfig", ".github/workflows/test.yml", "notes/style.txt"]
 _LINKS = ["[A file](@)", "![A figure](@)", '<a href="@">A file</a>', "[A file](./@)", '<img src="@">',
           "[A file][@]\n\n[@]: @"]
 
 
-def draw_course(seed: int) -> Files:
+def draw_course(seed: int) -> Publishing:
     random = Random(f"course-{seed}")
-    released = random.choice(STAGES[:-1])
-    settings = Syllabus(random, with_marks=random.random() < 0.5).as_toml(
-        released=released, skeleton=random.choice(["guided", "bare"]), races=random.choice(["warning", "rule"]))
+    syllabus = Syllabus(random, with_marks=random.random() < 0.5)
+    released, entry = _draw_release(random, syllabus)
+    choices: dict[str, object] = {"released": entry, "skeleton": random.choice(["guided", "bare"])}
+    if seed % 2:  # every other course keeps the defaults
+        choices |= {"races": random.choice(["warning", "rule"]), "raft": random.choice(["ours", "own"]),
+                    "archives": _ARCHIVES[:random.randint(1, 2)]}
+    limits = {rule: random.choice(values) for rule, values in _LIMITS.items() if random.random() < 0.7}
+    settings = syllabus.as_toml(limits, **choices)
     files = {"course.toml": settings, "notes.txt": "zzSecret\n", f"{_TESTS}unused.csv": "zzSecret\n",
              f"{_TESTS}unused.h": "// zzSecret\n", f"{_PAGES}figures/unused.txt": "zzSecret\n"}
+    files |= {f"{TOP}{path}": "# zzPublic\n" for path in random.sample(_TOP_FILES, 2)}
+    files |= {f"{TOP}1C-notes.md": "zzLater\n", f"{TOP}hidden-notes.md": "zzSecret\n"}
     files |= _draw_page(random, random.choice(["weeks", "guides/setup", f"{released}-notes"]), "Public")
     files |= _draw_page(random, random.choice(["1C-notes", "1C/notes"]), "Later")
     files |= _draw_page(random, random.choice(["private/exam", "hidden-exam"]), "Secret")
     files |= _draw_test(random, released, "own", "Public", helper_count=8)
     if random.random() < 0.5:
-        return files | _draw_test(random, "1C", "own", "Later", helper_count=2)
-    return files | _draw_test(random, "1A", "hidden", "Secret", helper_count=2)
+        files |= _draw_test(random, "1C", "own", "Later", helper_count=2)
+    else:
+        files |= _draw_test(random, "1A", "hidden", "Secret", helper_count=2)
+    return Publishing(f"course-{seed}", files, released, with_build=True)
+
+
+def _draw_release(random: Random, syllabus: Syllabus) -> tuple[str, str | None]:
+    """Returns the last released stage, which is never 1C, and a value of `released` in course.toml that selects it."""
+    by_stage = [(stage, stage) for stage in STAGES[:-1]]
+    by_assignment = [(it.stages[-1], it.name) for it in syllabus.assignments if STAGES[-1] not in it.stages]
+    return random.choice([(STAGES[0], None), *by_stage, *by_assignment])
 
 
 def _draw_page(random: Random, name: str, audience: str) -> Files:

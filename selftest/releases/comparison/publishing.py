@@ -14,6 +14,7 @@ from release import Release
 
 from handout.files import Files, bytes_of, plain_text, read_text, sha256_of, text_of, write_files
 
+TOP = "folder/"  # a course's files for the top of each student's folder and handout
 CONTENTS, SETTING = "contents", "setting"
 INTACT, NORMALISED = "intact", "with other line ends"
 OUR_PAGE = "our page, with the public tests and no private text"
@@ -46,18 +47,20 @@ def _is_public_page(path: str, text: str, tests: list[str]) -> bool:
 class Publishing(Case):
     """Raftlab's own pages and tests change in every release, so only the course's are compared."""
 
-    def __init__(self, name: str, files: Files, with_build: bool) -> None:
+    def __init__(self, name: str, files: Files, stage: str, with_build: bool) -> None:
+        """`stage` is the last one that the course has released."""
         self.name = name
         self.files = files
+        self._stage = stage
         self._with_build = with_build
 
     def run(self, release: Release, folder: Path) -> Outcome:
         write_files(folder / "course", self.files)
-        stage = tomllib.loads(self.files["course.toml"])["released"]
         commands = [
             ("unbuilt.json", ["course", "course", "--no-build", "--publish"], self._read_publication),
             ("site", ["site", "--course", "course", "--no-runs", "--out"], self._read_site),
-            ("handout.tar.gz", ["release", stage, "--course", "course", "--no-verify", "--out"], self._read_handout)]
+            ("handout.tar.gz", ["release", self._stage, "--course", "course", "--no-verify", "--out"],
+             self._read_handout)]
         if self._with_build:
             commands.append(("course.json", ["course", "course", "--publish"], self._read_publication))
         outcome = {}
@@ -89,9 +92,13 @@ class Publishing(Case):
         return values | {(path, SETTING): value for path, value in _leaves("", fields)}
 
     def _read_handout(self, archive: Path) -> Values:
-        # The handout has a README.md of its own.
-        return {(path, CONTENTS): self._state_of(path, text) for path, text in read_archive(archive).items()
-                if path in self.files and (path != "README.md" or text == self.files[path])}
+        handout, values = read_archive(archive), {}
+        for path, original in self.files.items():
+            text = handout.get(path.removeprefix(TOP))
+            # The handout has a README.md of its own.
+            if text is not None and (path != "README.md" or text == original):
+                values[path, CONTENTS] = self._state_of(path, text)
+        return values
 
     def _read_site(self, site: Path) -> Values:
         values = {}
@@ -101,4 +108,7 @@ class Publishing(Case):
                 values[path, CONTENTS] = self._state_of(path, read_text(copy))
             if place.suffix == ".md" and any(site.rglob(str(place.with_suffix(".html")))):
                 values[path, CONTENTS] = "rendered"
+        home = read_text(site / "index.html")
+        for address in tomllib.loads(self.files["course.toml"]).get("archives", []):
+            values[address, "on the home page"] = str(address.rpartition("/")[0] in home)
         return values

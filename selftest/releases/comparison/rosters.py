@@ -27,6 +27,7 @@ _OLD_CELLS = ["", "", "", "", "", "7.5", "-", "EX"]
 @dataclass(frozen=True)
 class Export:
     words: list[str]
+    remembered: list[str]  # options that the grades folder keeps, so that a second export does not need them
     roster: str
     own_title: str = ""  # of the column whose title was drawn; empty if the assignment has no column
 
@@ -55,11 +56,14 @@ class Rosters(Case):
             # A folder remembers the columns of its exports, but these rosters are those of different courses.
             shutil.rmtree(folder / "grades", ignore_errors=True)
             store_uploads(release, self._uploads, folder / "grades")
-            roster, filled = f"roster-{number}.csv", f"filled-{number}.csv"
+            roster = f"roster-{number}.csv"
             write_files(folder, {roster: export.roster})
-            code = release.run(folder, "export", *export.words, "--course", "course",
-                               "--roster", roster, "--out", filled)
-            outcome[name] = table_output(code, folder / filled)
+            words = ["export", *export.words, "--course", "course", "--roster", roster]
+            filled = folder / f"filled-{number}.csv"
+            outcome[name] = table_output(release.run(folder, *words, *export.remembered, "--out", filled.name), filled)
+            if export.remembered:
+                again = folder / f"filled-{number}-again.csv"
+                outcome[f"{name}, repeated"] = table_output(release.run(folder, *words, "--out", again.name), again)
         return outcome
 
     def _draw_title(self, patterns: list[str], assignment: Assignment) -> str:
@@ -76,18 +80,18 @@ class Rosters(Case):
         titles = [assignment.name for assignment in self._syllabus.assignments if assignment != varied]
         titles += filter(None, [own, other, self._draw_title(_BYSTANDERS, varied)])
         random.shuffle(titles)
-        words = [platform, "grades"]
+        words, remembered = [platform, "grades"], []
         if random.random() < 0.15:
-            words += ["--title", f"{varied.key}={own or 'A new column'}"]
+            remembered += ["--title", f"{varied.key}={own or 'A new column'}"]
         for assignment in self._syllabus.assignments:
             # Moodle's gradebook has no maxima, so the export requires them.
             if platform == "moodle" or (assignment == varied and random.random() < 0.3):
-                words += ["--maximum", f"{assignment.key}={random.choice([10, 12.5, 150])}"]
+                remembered += ["--maximum", f"{assignment.key}={random.choice([10, 12.5, 150])}"]
         # Without this option, the file may have only the last assignment.
         if random.random() < 0.7:
             words += ["--stage", varied.key]
         rows = self._canvas_rows(titles) if platform == "canvas" else self._moodle_rows(titles)
-        return Export(words, saved_table(random, rows), own)
+        return Export(words, remembered, saved_table(random, rows), own)
 
     def _canvas_rows(self, titles: list[str]) -> list[list[str]]:
         random = self._random
@@ -112,4 +116,4 @@ class Rosters(Case):
                 *([f"Participant {student.id}", student.name, student.login, student.email, random.choice(["", "3.00"]),
                    maximum, ""] for student in self._students)]
         stage = random.choice([assignment.name, assignment.key])
-        return Export(["worksheet", "grades", "--stage", stage], saved_table(random, rows))
+        return Export(["worksheet", "grades", "--stage", stage], [], saved_table(random, rows))

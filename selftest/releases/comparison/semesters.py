@@ -10,7 +10,7 @@ from outcome import Case, Outcome, Output, read_rows, table_output
 from people import Student, draw_students, saved_table
 from release import Release
 from submissions import SOLUTIONS, STAGES, Upload, store_uploads
-from syllabus import Assignment, Syllabus, time_text
+from syllabus import Assignment, Syllabus
 
 from handout.files import write_files
 
@@ -101,12 +101,14 @@ class Semester(Case):
     def _draw_deadlines(self) -> list[list[str]]:
         random = self._random
         rows = [] if self.has_course else self.syllabus.as_deadlines()
+        if self.syllabus.has_zone_row:
+            rows.append(["time zone", "", self.syllabus.zone])
         for assignment in self.syllabus.assignments:
             extended, corrected = map(self._draw_mention, random.sample(self.students, 2))
             exceptions = [(assignment.key, extended), (f"handed in {assignment.key}", corrected)]
             if self._happens(0.3):
                 exceptions.append((assignment.key, "section B"))
-            rows += [[what, who, time_text(assignment.due + timedelta(hours=random.randint(1, 120)))]
+            rows += [[what, who, self.syllabus.time_text(assignment.due + timedelta(hours=random.randint(1, 120)))]
                      for what, who in exceptions]
         rows.append(["free days", self._draw_mention(random.choice(self.students)), str(random.randrange(8))])
         return [["what", "submission", "value"], *rows]
