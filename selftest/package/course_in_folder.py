@@ -178,7 +178,8 @@ class CourseInFolder(InstalledCase):
         self.assertIn("LAB_TEST(Batch6A, Burst", (folder / "given/course/tests/batch/batch_6a_test.cc").read_text())
 
     def test_a_folder_of_an_earlier_release_keeps_its_course_and_its_points(self) -> None:
-        for sample in ("course-fc0ba328", "course-47b1ae58", "course-772a2dc6", "course-de837617", "course-2ac824e0"):
+        for sample in ("course-fc0ba328", "course-47b1ae58", "course-772a2dc6", "course-de837617", "course-2ac824e0",
+                       "course-f45411af"):
             with self.subTest(sample):
                 self._assert_keeps_course_and_points(self.unpack(sample))
 

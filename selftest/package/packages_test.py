@@ -13,7 +13,7 @@ from pathlib import Path
 from installed import BUILD, InstalledCase, contents_of
 
 from handout.cut import skeleton_of, solution_of
-from handout.labs import ROOT, load_labs
+from handout.labs import ROOT, load_labs, version_of
 from tools.install.package.secrets import secrets_in_binaries
 from tools.install.package.sources import Sources, students_tree
 
@@ -188,9 +188,12 @@ class PackagesTest(InstalledCase):
         self.go_on_with("folder-772a2dc6", "0.20.0")
         self.go_on_with("folder-de837617", "0.21.0")
         self.go_on_with("folder-2ac824e0", "0.22.0")
+        if version_of(ROOT) != "0.23.0":  # until the version is raised, there is nothing to upgrade
+            self.go_on_with("folder-f45411af", "0.23.0")
 
     def test_the_last_failure_and_the_course_tests_of_an_earlier_release_run(self):
-        for sample in ("course-fc0ba328", "course-47b1ae58", "course-772a2dc6", "course-de837617", "course-2ac824e0"):
+        for sample in ("course-fc0ba328", "course-47b1ae58", "course-772a2dc6", "course-de837617", "course-2ac824e0",
+                       "course-f45411af"):
             with self.subTest(sample):
                 self.run_course_tests(self.unpack(sample))
 
@@ -200,6 +203,7 @@ class PackagesTest(InstalledCase):
             "failed-test-772a2dc6": ("Raft2A.VoteOutlastsHeartbeat", 65.0),
             "failed-test-de837617": ("Raft2A.VoteOutlastsHeartbeat", 65.0),
             "failed-test-2ac824e0": ("Raft2A.VoteOutlastsHeartbeat", 65.5),
+            "failed-test-f45411af": ("Raft2A.VoteOutlastsHeartbeat", 65.5),
         }
         for sample, (test, points) in reported.items():
             with self.subTest(sample):

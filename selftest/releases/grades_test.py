@@ -190,6 +190,16 @@ class GradesTest(SampleCase):
             with self.subTest(sample):
                 self.assert_grades_and_settings_are_kept(self.unpack(sample) / "grades")
 
+    def test_a_folder_of_format_12_keeps_its_grades_log_and_exports(self):
+        # Its course changes a limit. If that limit had another digest today, ada's grade would need review.
+        folder = self.unpack("grades-f45411af") / "grades"
+        stored, before = grades_in(folder), files_of(folder)
+        self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
+        self.assert_kept(stored, folder)
+        self.assert_files_kept(before, folder, "grades.csv", "marks/Retries.csv", "received/log.json",
+                               "received/settings.json", "received/exports.json")
+        self.assert_table_kept(before["canvas.csv"], folder / "canvas.csv")  # it has only final grades already
+
     def test_two_overlapping_downloads_of_de837617_keep_their_grades(self):
         folder = self.unpack("grades-de837617") / "grades"
         before = files_of(folder)

@@ -107,6 +107,9 @@ class TreesTest(SampleCase):
     def test_update_of_2ac824e0(self):
         self.update_to_2b("tree-2ac824e0")
 
+    def test_update_of_f45411af(self):
+        self.update_to_2b("tree-f45411af")
+
     def update_to_2b(self, sample):
         today, tree = copy_tree(self), self.unpack(sample)
         edits = self.work_in(tree)
