@@ -2,6 +2,7 @@
 //
 // The second step of a semester: resubmissions, decisions that meet other files, and their reports.
 
+#include "grading/migrations/old_results.h"
 #include "grading/reports/exports/gradebook_csv.h"
 #include "grading/reports/exports/platforms.h"
 #include "grading/reports/review.h"
@@ -31,7 +32,8 @@ class ArrivalsTest : public SemesterFixture {
 
   // A result of 2A.
   StoredResult& Arrive(const std::string& name, int points, Receipt receipt) {
-    if (receipt.assignment.empty()) receipt.assignment = "2A";
+    if (receipt.stages.empty()) receipt.stages = {"2A"};
+    receipt.assignment = receipt.stages.back();
     StoredResult& result = HandIn(name, "2A", points);
     result.digest = absl::StrCat("abcdef", store_.results.size());
     result.receipts = {std::move(receipt)};
@@ -74,10 +76,20 @@ TEST_F(ArrivalsTest, OnlyTheStudentsOwnChoiceLowersAPunctualGrade) {
   Arrive("older", 60, {.time = October(1), .chosen = October(2)});
   Arrive("older", 100, {.time = October(2)});
   Arrive("with2b", 100, {.number = 1});
-  Arrive("with2b", 60, {.assignment = "2B", .number = 2});
+  Arrive("with2b", 60, {.stages = {"2A", "2B"}, .number = 2});
   EXPECT_THAT(Rows(), ElementsAre("again 2A=60", "draft 2A=100", "folder 2A=100", "marked 2A=100",
                                   "older 2A=60", "with2b 2A=100"));
   EXPECT_THAT(Class().remarks, ElementsAre(HasSubstr("the best one counts for: folder.")));
+}
+
+// Up to format 5, the order of the gradings was that of the submissions.
+TEST_F(ArrivalsTest, OfConvertedResultsTheLastGradedOneCounts) {
+  const auto converted = [](int64_t graded) {
+    return ReceiptIn({.number = graded, .converted = true});
+  };
+  Arrive("ada", 100, converted(1));
+  Arrive("ada", 40, converted(2));
+  EXPECT_THAT(Rows(), ElementsAre("ada 2A=40"));
 }
 
 TEST_F(ArrivalsTest, TheNewestExportOfGradescopeDecides) {
@@ -92,7 +104,7 @@ TEST_F(ArrivalsTest, TheNewestExportOfGradescopeDecides) {
 
 TEST_F(ArrivalsTest, AnExtensionIsForItsOwnAssignment) {
   Arrive("ada", 100, {.time = October(5), .extension = October(6)});
-  Arrive("bob", 100, {.assignment = "2B", .time = October(5), .extension = October(9)});
+  Arrive("bob", 100, {.stages = {"2A", "2B"}, .time = October(5), .extension = October(9)});
   Arrive("cy", 100, {.time = October(1), .draft = true});
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=100", "bob 2A=60", "cy 2A=100 look"));
   EXPECT_EQ(LatenessOf(GradeOf("bob"), "2A"), "4 days late");

@@ -43,7 +43,7 @@ class ExamplesTest : public SemesterFixture {
     const std::vector<std::string> words = absl::StrSplit(cell, ", ");
     StoredResult& result = HandIn("ada", "2A", std::stoi(words[0]));
     result.digest = letter;
-    Receipt& receipt = result.receipts[0] = {.assignment = "2A"};
+    Receipt& receipt = result.receipts[0];
     for (size_t i = 1; i < words.size(); ++i) {
       const std::string& word = words[i];
       if (std::regex_match(word, std::regex(R"(\d\d-\d\d \d\d:\d\d)"))) {
@@ -51,7 +51,7 @@ class ExamplesTest : public SemesterFixture {
       } else if (word == "draft") {
         receipt.draft = true;
       } else if (word == "with 2B") {
-        receipt.assignment = "2B";
+        GradeAlongWith2B(&receipt);
       } else if (word == "marked late") {
         receipt.late = true;
       } else if (word == "our code") {

@@ -9,6 +9,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <gmock/gmock.h>
@@ -16,7 +17,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "grading/gradebook/semester.h"
-#include "grading/migrations/old_results.h"
+#include "grading/reports/exports/grade_json.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/review.h"
 #include "grading/tables/times.h"
@@ -42,28 +43,58 @@ class SemesterFixture : public FolderFixture {
  protected:
   SemesterFixture() { setenv("TZ", "UTC", 1); }
 
-  // Stores a result of format 5, whose receipt has a rank. 2A earns 0, 40, 60 or 100 points, and 2B earns 0, 30, 70 or 100.
-  StoredResult& HandIn(const std::string& name, const std::string& stage, int points,
-                       const std::string& time = "") {
+  // What `./lab grade` stores for one stage of a new version that builds, but without runs and points.
+  StoredResult NewResult(const std::string& name, const Stage& stage, const Receipt& receipt) {
+    const UnixTime now = ++clock_;
+    return {.submission = name,
+            .source = absl::StrCat("submissions/", name, ".zip"),
+            .receipts = {receipt},
+            .files = {{.path = "raft/raft.cc", .bytes = 12345, .sha256 = std::string(64, 'a')}},
+            .digest = absl::StrCat("files", store_.results.size()),
+            .run = 1,
+            .judge = "judge",
+            .graded = now,
+            .framework = "0123abc",
+            .compiler = "g++ 12.2.0",
+            .races = "rule",
+            .build = {.ok = true},
+            .score = {.stage = stage, .possible = 100},
+            .arrived = now};
+  }
+
+  // Stores a result whose tests earn these points: 0, 40, 60 or 100 in 2A, and 0, 30, 70 or 100 in 2B.
+  // The other tests crash, and the default scoring policy may deduct further points for that.
+  StoredResult& HandInWithCrashes(const std::string& name, const std::string& stage, int points,
+                                  const std::string& time = "") {
     const std::vector<Verdict> pass = {Verdict::kPass}, fail = {Verdict::kCrash};
     const std::vector<Verdict> large = points >= 60 ? pass : fail;
     const std::vector<Verdict> small = points == 100 || (points > 0 && points < 60) ? pass : fail;
-    Grade document = MakeGrade(name, {large, small, large, small});
-    document.sheet.stages = {*StageOf(document, stage)};
-    document.origins = {{.stage = stage,
-                         .files = absl::StrCat("files", store_.results.size()),
-                         .judge = "judge",
-                         .graded = ++clock_,
-                         .handed_in = time.empty() ? 0 : ParseTime(time)->first_second,
-                         .submission = name,
-                         .assignment = stage}};
-    std::vector<OldResult> old = {{.document = document}};
-    RestoreReceipts(&old);
-    StoredResult& result = store_.results.emplace_back(ResultIn(old.front()));
-    result.receipts.front().stages.clear();
-    result.score.way = ScoringPolicy::kByMistake;  // for round points
+    Grade graded = WithoutPasses(MakeGrade(name, {large, small, large, small}));
+    std::erase_if(graded.results.tests,
+                  [&](const TestResult& it) { return it.test.stage != stage; });
+    const StageScore& score = *StageOf(graded, stage);
+    const SubmissionPath from = {.handed_in = time.empty() ? 0 : ParseTime(time)->first_second};
+    StoredResult result = NewResult(name, score.stage, ReceiptOf(from, {}, {score.stage}));
+    result.runs = std::move(graded.results);
+    result.score = score;
+    return store_.results.emplace_back(std::move(result));
+  }
+
+  // Stores a result with exactly these points, whatever the scoring policy deducts. Deductions are for
+  // failed runs, so a result with partial points keeps only the tallies of its failures.
+  StoredResult& HandIn(const std::string& name, const std::string& stage, int points,
+                       const std::string& time = "") {
+    StoredResult& result = HandInWithCrashes(name, stage, points, time);
+    if (points == 0) return result;
+    for (TestResult& test : result.runs.tests) test.runs.clear();
     Recount(SomeTests(), result.runs.tests, &result.score);
     return result;
+  }
+
+  // The receipt becomes one of `./lab grade --stages 2A,2B`.
+  static void GradeAlongWith2B(Receipt* receipt) {
+    receipt->stages = {"2A", "2B"};
+    receipt->assignment = "2B";
   }
 
   // Gives a stored result the runs of another judge, which earn these points.

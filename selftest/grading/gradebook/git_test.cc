@@ -13,6 +13,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "grading/migrations/old_results.h"
 #include "grading/reports/review.h"
 #include "selftest/grading/gradebook/fixture.h"
 #include "selftest/grading/student_channels.h"
@@ -56,7 +57,8 @@ class GitSemesterTest : public SemesterFixture {
     StoredResult& result = HandIn("ada", stage, work.builds ? points : 0);
     result.build.ok = work.builds;
     result.digest = stage + id;
-    result.receipts = {{.assignment = "2B",
+    result.receipts = {{.stages = {"2A", "2B"},
+                        .assignment = "2B",
                         .time = commit.time,
                         .number = commit.number,
                         .commit = id,
@@ -161,7 +163,7 @@ TEST_F(GitSemesterTest, TheZoneOfTheDeadlineCountsTheDays) {
 }
 
 TEST_F(GitSemesterTest, RealTimeDecidesNoGradeWithoutALook) {
-  HandIn("ada", "2A", 60).runs.tests[1].runs[0].rule.id = "run.real-time";
+  HandInWithCrashes("ada", "2A", 60).runs.tests[1].runs[0].rule.id = "run.real-time";
   EXPECT_TRUE(NeedsReview(GradeOf("ada")));
 }
 

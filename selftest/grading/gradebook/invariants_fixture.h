@@ -88,15 +88,10 @@ class InvariantsTest : public SemesterFixture {
     if (upload.document != 0)
       receipt.documents = {{"DESIGN.md", "DESIGN.md", Digest(upload.document)}};
     for (const Stage& stage : stages) {
-      StoredResult result = {
-          .submission = absl::StrCat("team", upload.team),
-          .owners = {absl::StrCat("email s", upload.team, "@example.edu")},
-          .receipts = {receipt},
-          .digest = upload.code == kNoCode ? "" : Digest(upload.code),
-          .judge = "judge",
-          .graded = ++clock_,
-          .score = {.stage = stage, .possible = 100, .way = ScoringPolicy::kStrict}};
-      result.build.ok = true;
+      StoredResult result = NewResult(absl::StrCat("team", upload.team), stage, receipt);
+      result.owners = {absl::StrCat("email s", upload.team, "@example.edu")};
+      result.digest = upload.code == kNoCode ? "" : Digest(upload.code);
+      if (upload.code == kNoCode) result.files.clear();
       if (upload.team == 0) result.owners.emplace_back("email partner@example.edu");
       for (int test = 0; test < 10; ++test) {
         const int passed = 10 * test < upload.points.at(stage.name) ? 1 : 0;

@@ -132,7 +132,7 @@ TEST_F(PeopleTest, TwoSubmissionsWithoutAnOrderNeedALook) {
   Write("roster.csv", "student,id,login\nAda,4001,aq\n");
   HandIn("4001", "2A", 100);
   HandIn("aq", "2A", 40);
-  EXPECT_THAT(Rows(), ElementsAre("4001 2A=40 look"));
+  EXPECT_THAT(Rows(), ElementsAre("4001 2A=100 look"));
 }
 
 TEST_F(PeopleTest, RulesKnowTheSemestersRosterWhenAnotherIsNamed) {

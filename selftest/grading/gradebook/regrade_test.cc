@@ -159,7 +159,7 @@ TEST_F(RegradeTest, AReviewOutlastsARewordingAndAMovedRow) {
 
 TEST_F(RegradeTest, AStudentSeesTheRuleOfAHiddenTestAndNothingElse) {
   catalog_.tests[1].hidden = true;
-  StoredResult& result = OnTime("ada", 60);
+  StoredResult& result = HandInWithCrashes("ada", "2A", 60, "2026-10-01 12:00");
   result.findings = {{.kind = "unusual",
                       .text = "It prints much (first in Raft2A.Y)",
                       .mentions = {{.offset = 25, .length = 8}}}};

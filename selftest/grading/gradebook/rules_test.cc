@@ -155,7 +155,7 @@ TEST_F(RulesTest, LateDaysCost) {
 TEST_F(RulesTest, ALaterSubmissionNeverMakesAPunctualStageLate) {
   SetDeadlines("free days,,3\n");
   HandIn("ada", "2A", 60, "2026-10-01 12:00");
-  HandIn("ada", "2A", 100, "2026-10-10 12:00").receipts[0].assignment = "2B";
+  GradeAlongWith2B(&HandIn("ada", "2A", 100, "2026-10-10 12:00").receipts[0]);
   HandIn("ada", "2B", 100, "2026-10-10 12:00");
   const Grade ada = GradeOf("ada");
   EXPECT_THAT(PointsOf("ada"), ElementsAre(60, 100)) << "2B still has the free days";
@@ -166,7 +166,7 @@ TEST_F(RulesTest, ALaterSubmissionNeverMakesAPunctualStageLate) {
 TEST_F(RulesTest, AnExtensionPastTheNextDeadlineKeepsItsFreeDays) {
   SetDeadlines("free days,,3\n2A,ada,2026-10-10 23:59\n");
   HandIn("ada", "2A", 100, "2026-10-12 12:00");
-  HandIn("ada", "2A", 100, "2026-10-12 13:00").receipts[0].assignment = "2B";
+  GradeAlongWith2B(&HandIn("ada", "2A", 100, "2026-10-12 13:00").receipts[0]);
   EXPECT_THAT(PointsOf("ada"), ElementsAre(100));
 }
 
@@ -267,11 +267,11 @@ TEST_F(RulesTest, ALaterAssignmentWithoutATimeDoesNotCountSilently) {
   HandIn("ada", "2A", 60);
   HandIn("bob", "2A", 100).receipts[0].late = true;
   HandIn("cy", "2A", 100);
-  HandIn("ada", "2A", 100).receipts[0].assignment = "2B";
-  HandIn("bob", "2A", 100).receipts[0].assignment = "2B";
-  HandIn("cy", "2A", 0).receipts[0].assignment = "2B";
+  GradeAlongWith2B(&HandIn("ada", "2A", 100).receipts[0]);
+  GradeAlongWith2B(&HandIn("bob", "2A", 100).receipts[0]);
+  GradeAlongWith2B(&HandIn("cy", "2A", 0).receipts[0]);
   StoredResult& only_later = HandIn("di", "2A", 100);
-  only_later.receipts[0].assignment = "2B";
+  GradeAlongWith2B(&only_later.receipts[0]);
   only_later.owners = {"id 4"};  // Canvas has not marked it, but that is about 2B
   EXPECT_THAT(Rows(),
               ElementsAre("ada 2A=60 look", "bob 2A=80 look", "cy 2A=100", "di 2A=100 look"));
@@ -314,8 +314,10 @@ TEST_F(RulesTest, EachChangeOfPointsHasAReason) {
 TEST_F(RulesTest, StagesKeepTheirOwnFindings) {
   const Finding both = {Finding::Severity::kWarning, "symlink", "of both", {"2A"}};
   HandIn("ada", "2A", 100).findings = {both};
-  HandIn("ada", "2B", 0).findings = {{Finding::Severity::kWarning, "unusual", "old", {"2B"}}};
-  HandIn("ada", "2B", 100).findings = {{both.severity, both.kind, both.text, {"2B"}}};
+  HandIn("ada", "2B", 0, "2026-10-07 12:00").findings = {
+      {Finding::Severity::kWarning, "unusual", "old", {"2B"}}};
+  HandIn("ada", "2B", 100, "2026-10-08 12:00").findings = {
+      {both.severity, both.kind, both.text, {"2B"}}};
   const Grade ada = GradeOf("ada");
   EXPECT_EQ(ada.sheet.labs[0].percent, 100);
   EXPECT_EQ(ada.results.tests.size(), 4U);

@@ -269,7 +269,6 @@ TEST_F(CellsTest, InDeadlineOrderOnlyAResubmissionGivesUpFreeDays) {
     HandIn(name, "2A", 100, "2026-10-05 12:00");
     HandIn(name, "2B", 100, "2026-10-12 12:00");
   }
-  for (StoredResult& it : store_.results) it.receipts[0].policy = {};  // as graded today
   const std::string rows = "2A,,2026-10-01\n2B,,2026-10-08\nfree days,,4\n";
   WriteDeadlines(rows);
   store_.free_days_order = FreeDaysOrder::kProtectTotal;

@@ -25,7 +25,6 @@ class UnknownsTest : public SemesterFixture {
   }
   StoredResult& HandInUndated(const std::string& name, int points, const std::string& graded) {
     StoredResult& result = HandIn(name, "2A", points);
-    result.receipts = {{.stages = {"2A"}, .assignment = "2A"}};
     result.arrived = result.graded = ParseTime(graded)->first_second;
     return result;
   }

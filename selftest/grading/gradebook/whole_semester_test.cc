@@ -116,12 +116,9 @@ class SemesterTest : public SemesterFixture {
     for (const Stage& stage : stages) {
       const Work& work = upload.at(stage.name);
       const SubmissionPath from = {.handed_in = has_times_ ? work.time : 0, .number = number};
-      StoredResult result = {
-          .submission = absl::StrCat("team", team.front()),
-          .receipts = {ReceiptOf(from, {}, stages)},
-          .digest = absl::StrCat("files", number),
-          .judge = "judge",
-          .score = {.stage = stage, .possible = 100, .way = ScoringPolicy::kStrict}};
+      StoredResult result =
+          NewResult(absl::StrCat("team", team.front()), stage, ReceiptOf(from, {}, stages));
+      result.digest = absl::StrCat("files", number);
       for (const size_t student : team) result.owners.push_back("email " + Address(student));
       for (int test = 0; test < 10; ++test) {
         const int passed = 10 * test < work.points ? 1 : 0;
