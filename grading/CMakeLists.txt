@@ -28,8 +28,12 @@ if(EXISTS ${RAFTLAB_PRISM}/components/prism-cpp.min.js)
     string(APPEND prism "${text}\n")
   endforeach()
 endif()
-file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/embedded/grading/reports/html/prism.js.h @ONLY CONTENT
-     "#pragma once\nnamespace embedded {\ninline constexpr char prism_js[] = R\"embedded(@prism@)embedded\";\n}\n")
+# It has its own source, so that installing Prism after the first build does not compile all reports again.
+file(CONFIGURE OUTPUT prism.cc @ONLY CONTENT
+     "namespace embedded {\nextern const char prism_js[] = R\"embedded(@prism@)embedded\";\n}\n")
+target_sources(reports PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/prism.cc)
+set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/prism.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
+                                                                            SKIP_PRECOMPILE_HEADERS ON)
 
 file(GLOB sources CONFIGURE_DEPENDS submissions/*.cc submissions/compile/*.cc submissions/entries/*.cc)
 raftlab_library(submissions SOURCES ${sources} DEPS students PRIVATE labgob LibArchive::LibArchive OpenSSL::Crypto yaml-cpp)

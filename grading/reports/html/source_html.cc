@@ -12,10 +12,13 @@
 #include "absl/strings/str_join.h"
 #include "grading/reports/html/html_page.h"
 #include "grading/reports/html/markdown.h"
-#include "grading/reports/html/prism.js.h"
 #include "grading/reports/html/source.js.h"
 #include "runner/documents/documents.h"
 #include "runner/system/plain_text.h"
+
+namespace embedded {
+extern const char prism_js[];  // grading/CMakeLists.txt writes its source
+}
 
 namespace grading {
 namespace {
