@@ -4,18 +4,21 @@
 import os
 import posixpath
 import re
-from collections.abc import Callable, Iterator
+import subprocess
+import tempfile
+from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 
 from handout.commit import Commit
 from handout.course.contents import is_attachment, is_binary, searchable
 from handout.course.model import Course
 from handout.course.top_files import top_files_in
-from handout.files import CXX_SUFFIXES, Files, read_text
+from handout.files import CXX_SUFFIXES, Files, bytes_of, read_text, text_of
 from handout.labs import ROOT, Lab
 from handout.layout import matching, name_of
 from handout.manual.links import DESTINATION
 from handout.tree import tests_in
+from handout.usage_error import Fault
 
 # A condition of the preprocessor counts even in a comment. The students' tool may name the macro in its own code.
 _MARK = r"(?m)LAB_(STAFF|GUIDE)|^[\s/*]*#\s*(el)?if.*LAB_SOLUTION|-DLAB_SOLUTION|[(:{](NOT )?LAB_SOLUTION"
@@ -116,13 +119,11 @@ def is_given_code(path: str, labs: list[Lab]) -> bool:
 def lines_of_the_solution(labs: list[Lab], given: Files, tree: Files) -> Iterator[str]:
     """A line does not count if students also find it in the code of another folder. LAB/ and tests/LAB/ are one."""
     tree = {path: _squeezed(text) for path, text in tree.items()}
-    everything = "\n".join(tree.values())
-    words = set(everything.split())
-    for line, place in solution_lines(labs).items():
-        if not words.issuperset(line.split()[1:-1]):  # this saves most of the slow searches
-            continue
-        if line in everything and not any(line in text and _folder_of(path) != _folder_of(place)
-                                          for path, text in given.items()):
+    secrets = solution_lines(labs)
+    suspects = _lines_with_any(secrets, "\n".join(tree.values()))
+    for line, place in secrets.items():
+        if line in suspects and not any(line in text and _folder_of(path) != _folder_of(place)
+                                        for path, text in given.items()):
             yield from _lines_with(tree, re.escape(line), "has a line of the solution", lambda _: f"{line} ({place})")
 
 
@@ -145,6 +146,18 @@ def _lines_with(tree: Files, pattern: str, why: str, show: Callable[[str], str] 
         for number, line in enumerate(tree[path].split("\n"), 1):
             if re.search(pattern, line):
                 yield f"{path}:{number} {why}: {show(line)[:160]}"
+
+
+def _lines_with_any(strings: Iterable[str], text: str) -> str:
+    """grep looks for thousands of strings in one pass. Python would read the megabytes of a tree once for each."""
+    with tempfile.NamedTemporaryFile() as patterns:
+        patterns.write(bytes_of("".join(f"{string}\n" for string in strings)))
+        patterns.flush()
+        found = subprocess.run(["grep", "-aFf", patterns.name], input=bytes_of(text), stdout=subprocess.PIPE,
+                               env=os.environ | {"LC_ALL": "C"}, check=False)
+    if found.returncode not in (0, 1):  # 1 means that no line has any
+        raise Fault("grep failed, so the files could not be searched for lines of the solution.")
+    return text_of(found.stdout)
 
 
 def _lines_of(text: str) -> set[str]:
