@@ -100,6 +100,7 @@ foreach(target raftlab raftlab_solution linearize_command raftlab_serve raftlab_
   endif()
 endforeach()
 install(FILES ${PROJECT_BINARY_DIR}/grading/precompiled.h.gch DESTINATION ${programs}/cmake COMPONENT student)
+offer_to_clone(${PROJECT_BINARY_DIR}/grading/precompiled.h.gch ${programs}/cmake/precompiled.h.gch)
 
 # ---- The labs. ----
 
@@ -111,8 +112,9 @@ set(facts "set(compiler \"${CMAKE_CXX_COMPILER}\")\nset(options ${raftlab_plain_
 list(JOIN raftlab_students_options " " options)
 string(APPEND facts "set(precompiled_options ${options})\n")  # for ../portable/first_use.sh
 # All that a folder of any lab needs from a clone (../clone/links.py), and all that a course's own lab needs from a checkout.
-add_custom_target(raftlab_for_folder DEPENDS test_harness local_host_archive remote_host_archive sim_isolation raftlab_solution node_host)
-add_custom_target(raftlab_for_own_labs DEPENDS raftlab_for_folder raftlab_archives raftlab_variables students_precompiled)
+add_custom_target(raftlab_for_folder DEPENDS test_harness local_host_archive remote_host_archive sim_isolation raftlab_solution node_host
+                  students_precompiled)
+add_custom_target(raftlab_for_own_labs DEPENDS raftlab_for_folder raftlab_archives raftlab_variables)
 foreach(lab ${raftlab_labs})
   install_programs(staff ${lab}_tests ${lab}_judge ${lab}_server)
   install_archive(${lab}_public_tests "$<FILTER:$<TARGET_OBJECTS:${lab}_test_objects>,EXCLUDE,_hidden_test[.]cc[.]o$>")
