@@ -1,54 +1,40 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Lets clang-tidy check several sources as one file.
+"""Lets one run of a linter check many files, because its start costs more than a file does.
 
-Most of its time goes into the headers of the libraries, and a batch reads them once. A batch can
-only show that its sources are clean. Findings always come from a source alone, because two sources
-may use the same name.
+A batch can only show that its files are clean. Each finding that the user sees comes from the job of a single file.
 """
 
-import bisect
-import itertools
 import re
 import subprocess
-import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 
-from tools.lint.linters import Job
+from tools.lint import joined_sources
+from tools.lint.linters import CLANG_TIDY, Job
 
-FILTER = "--header-filter="
 
-
-def batches_of(jobs: Sequence[Job]) -> list[list[Job]]:
-    """Each job of another linter is a batch of its own. Large batches come first."""
-    batches: dict[object, list[Job]] = {}
+def batches_of(jobs: Sequence[Job], root: Path) -> list[list[Job]]:
+    """The quick linters come first, so that their findings show at once. Then large batches come before small ones."""
+    groups: dict[object, list[Job]] = {}
     for job in jobs:
-        batches.setdefault(job.batch or id(job), []).append(job)
-    return sorted(batches.values(), key=lambda batch: (bool(batch[0].batch), -len(batch)))
+        groups.setdefault(job.batch or id(job), []).append(job)
+    quick = [group for group in groups.values() if group[0].linter != CLANG_TIDY]
+    slow = [batch for group in groups.values() if group[0].linter == CLANG_TIDY
+            for batch in joined_sources.divide(group, root)]
+    return quick + sorted(slow, key=len, reverse=True)
 
 
-def find_suspects(batch: list[Job], root: Path) -> list[Job]:
+def find_suspects(batch: list[Job], root: Path, precompiled: Path | None) -> list[Job]:
     """Returns the jobs that must run alone. All others are clean."""
-    if len(batch) < 2:
+    if batch[0].linter == CLANG_TIDY:
+        return joined_sources.find_suspects(batch, root, precompiled)
+    if len(batch) == 1 or not batch[0].takes_more_files:
         return batch
-    # The texts are joined, and not included, because some warnings are only for the main file.
-    texts = [(root / job.files[0]).read_bytes().removeprefix(b"\xef\xbb\xbf") + b"\n" for job in batch]
-    command = batch[0].command
-    headers = "|".join(word.removeprefix(FILTER) for job in batch for word in job.command
-                       if word.startswith(FILTER))
-    with tempfile.NamedTemporaryFile(suffix=".cc") as joined:
-        Path(joined.name).write_bytes(b"".join(texts))
-        words = [FILTER + headers if word.startswith(FILTER) else word for word in command]
-        words[words.index("--") - 1] = joined.name
-        words += sorted({f"-iquote{root / job.files[0].parent}" for job in batch})
-        run = subprocess.run(words, cwd=root, capture_output=True, text=True, errors="replace")
-    if run.returncode == 0:
-        return []
-    ends = list(itertools.accumulate(text.count(b"\n") for text in texts))
-    lines = re.findall(rf"^{re.escape(joined.name)}:(\d+):\d+: error", run.stdout, re.MULTILINE)
-    named = {bisect.bisect_left(ends, int(line)) for line in lines}
-    # An error may hide other findings, so the remaining sources are checked again.
-    rest = [job for at, job in enumerate(batch) if at not in named]
-    if len(rest) == len(batch):
-        return batch
-    return [job for job in batch if job not in rest] + find_suspects(rest, root)
+    run = batch[0].run(root, more_files=[job.files[0] for job in batch[1:]])
+    return [] if run.returncode == 0 else _named_in(run, batch, root) or batch
+
+
+def _named_in(run: subprocess.CompletedProcess[str], batch: list[Job], root: Path) -> list[Job]:
+    """Each finding begins with FILE:LINE:. ESLint's paths are absolute."""
+    named = {root / path for path in re.findall(r"(?m)^(.+?):\d+:", run.stdout)}
+    return [job for job in batch if root / job.files[0] in named]

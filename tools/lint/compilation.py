@@ -5,6 +5,7 @@ CMake's own commands do not fit clang-tidy. They compile many sources as one fil
 that g++ has precompiled. So only the options that change the meaning of the code are taken.
 """
 
+import functools
 import json
 import os
 import re
@@ -14,8 +15,19 @@ from pathlib import Path
 INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
 
 
+@functools.cache
+def _text_of(file: Path) -> str:
+    return file.read_text(errors="replace")
+
+
+@functools.cache
 def includes_of(file: Path) -> list[str]:
-    return INCLUDE.findall(file.read_text(errors="replace"))
+    return INCLUDE.findall(_text_of(file))
+
+
+def concerns_libraries(option: str) -> bool:
+    """Does the option change the meaning of the libraries' headers?"""
+    return option.startswith(("-std=", "-isystem", "-DNDEBUG", "-D_GLIBCXX"))
 
 
 def meaningful_options(command: str) -> list[str]:
@@ -23,7 +35,7 @@ def meaningful_options(command: str) -> list[str]:
     words = iter(shlex.split(command))
     for word in words:
         if word in ("-isystem", "-iquote"):
-            options += [word, next(words)]
+            options.append(word + next(words))
         elif word.startswith(("-D", "-I", "-std=")):
             options.append(word)
     return options
@@ -35,15 +47,10 @@ def read_options(build: Path) -> dict[Path, list[str]]:
     for entry in json.loads((build / "compile_commands.json").read_text()):
         file = Path(entry["file"])
         is_unity = file.parent.name == "Unity"
+        of_entry = meaningful_options(entry["command"])
         for source in map(Path, includes_of(file)) if is_unity else [file]:
-            options.setdefault(source, meaningful_options(entry["command"]))
+            options.setdefault(source, of_entry)
     return options
-
-
-def read_units(build: Path) -> dict[Path, Path]:
-    """Returns the unit of each source that the build compiles together with others."""
-    files = [Path(entry["file"]) for entry in json.loads((build / "compile_commands.json").read_text())]
-    return {Path(source): file for file in files if file.parent.name == "Unity" for source in includes_of(file)}
 
 
 def options_for(file: Path, known: dict[Path, list[str]]) -> list[str]:
@@ -53,17 +60,32 @@ def options_for(file: Path, known: dict[Path, list[str]]) -> list[str]:
     return known[max(known, key=lambda other: len(Path(os.path.commonpath([file, other])).parts))]
 
 
+def without_unused_macros(options: list[str], files: list[Path]) -> list[str]:
+    """Drops each -D whose macro none of the files mentions. More sources then have the same options, and share a batch."""
+    def is_used(option: str) -> bool:
+        macro = option.removeprefix("-D").partition("=")[0]
+        return concerns_libraries(option) or any(macro in _text_of(file) for file in files)
+
+    return [option for option in options if not option.startswith("-D") or is_used(option)]
+
+
 def headers_of(file: Path, options: list[str]) -> set[Path]:
     """Follows each #include "...", even inside #if. Headers of the system are left out."""
-    folders = [Path(option[2:]) for option in options if option.startswith("-I")]
+    folders = tuple(option[2:] for option in options if option.startswith("-I"))
     found: set[Path] = set()
     unread = [file]
     while unread:
-        reader = unread.pop()
-        for name in includes_of(reader):
-            places = (folder / name for folder in [reader.parent, *folders])
-            header = next((place.resolve() for place in places if place.is_file()), None)
-            if header and header not in found:
-                found.add(header)
-                unread.append(header)
+        new = _included_by(unread.pop(), folders) - found
+        found |= new
+        unread += new
     return found
+
+
+@functools.cache
+def _included_by(reader: Path, folders: tuple[str, ...]) -> set[Path]:
+    headers = set()
+    for name in includes_of(reader):
+        places = (os.path.join(folder, name) for folder in [reader.parent, *folders])
+        if place := next(filter(os.path.isfile, places), None):
+            headers.add(Path(place).resolve())
+    return headers

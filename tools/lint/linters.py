@@ -4,7 +4,8 @@
 import os
 import re
 import shutil
-from collections.abc import Iterator
+import subprocess
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -16,6 +17,7 @@ from tools.upkeep.inputs import Inputs
 SKELETONS = "handout/skeletons"
 VARIANTS = "tests/*/variants"
 SETTINGS = Path(__file__).resolve().parent
+CLANG_TIDY = "clang-tidy"
 # Older versions run each check on the system's headers too, which takes most of their time.
 FAST_CLANG_TIDY = "clang-tidy-22"
 
@@ -27,7 +29,8 @@ class Job:
     files: list[Path]  # the files that it checks
     inputs: list[Path]  # all other files that can change its result
     environment: dict[str, str] = field(default_factory=dict)
-    batch: tuple[str, ...] = ()  # jobs with the same batch can run as one (batches.py)
+    batch: tuple[str, ...] = ()  # jobs with the same batch run together (batches.py)
+    takes_more_files: bool = False  # the command ends with its file, and the batch's other files may follow
 
     @property
     def program(self) -> str:
@@ -37,6 +40,10 @@ class Job:
     def linter(self) -> str:
         """The program's name without a version."""
         return re.sub(r"-\d+$", "", self.program)
+
+    def run(self, root: Path, more_files: Sequence[Path] = ()) -> subprocess.CompletedProcess[str]:
+        return subprocess.run([*self.command, *more_files], cwd=root, env=os.environ | self.environment, text=True,
+                              errors="replace", stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
 
 
 def _course_around(file: Path) -> Path | None:
@@ -61,30 +68,31 @@ def clang_tidy(tree: Tree, build: Path) -> Iterator[Job]:
     """A header is checked with the sources that include it. Only an unused header runs alone."""
     files = [tree.root / path for path in tree.linted_in(Language.CXX)]
     known = compilation.read_options(build) if files else {}
-    units = compilation.read_units(build) if files else {}
     settings = SETTINGS / "clang-tidy.yaml"
-    program = FAST_CLANG_TIDY if shutil.which(FAST_CLANG_TIDY) else "clang-tidy"
+    program = FAST_CLANG_TIDY if shutil.which(FAST_CLANG_TIDY) else CLANG_TIDY
     covered: set[Path] = set()
     for file in sorted(files, key=lambda file: file.suffix == ".h"):
         if file in covered:
             continue
-        options = compilation.options_for(file, known)
-        checks = []
+        checks, own_folders = [], []
         if file.parents[1].match(SKELETONS):
             # A skeleton has headers of its own, beside the given ones. Its stubs use nothing yet.
-            options = [f"-I{file.parents[1]}", f"-I{file.parents[3]}", *options]
+            own_folders = [file.parents[1], file.parents[3]]
             checks = ["--checks=-clang-diagnostic-unused-*"]
         elif file.parents[1].match(VARIANTS):
-            options = [f"-I{_as_lab(file.parent, build)}", f"-I{tree.root}", *options]
+            own_folders = [_as_lab(file.parent, build), tree.root]
         elif (course := _course_around(file)) and course not in (tree.root, tree.root / ELECTIVES):
-            options = [f"-I{course}", *options]
+            own_folders = [course]
+        options = [*(f"-I{folder}" for folder in own_folders), *compilation.options_for(file, known)]
         headers = compilation.headers_of(file, options)
+        options = compilation.without_unused_macros(options, [file, *headers])
         linted = sorted(headers.intersection(files))
         covered.update(linted)
         paths = [path.relative_to(tree.root) for path in [file, *linted]]
         header_filter = "|".join(f"/{_as_included(path)}$" for path in paths)
-        # CMake's units are known to compile as one file.
-        batch = (str(units.get(file, file.parent)), *checks, *options) if file.suffix == ".cc" else ()
+        # A macro with a string, such as a path, switches no code on or off. So the others in a batch may see it too.
+        switches = sorted({option for option in options if option.startswith("-D") and '"' not in option})
+        batch = (program, *checks, *map(str, own_folders), *switches) if file.suffix == ".cc" else ()
         yield Job([program, "--quiet", f"--config-file={settings}", *checks,
                    f"--header-filter={header_filter}", str(file), "--", "-xc++", *options],
                   paths, [settings, *sorted(headers)], batch=batch)
@@ -102,23 +110,28 @@ def shellcheck(tree: Tree) -> Iterator[Job]:
 def flake8(tree: Tree) -> Iterator[Job]:
     settings = SETTINGS / "flake8.ini"
     for path in tree.linted_in(Language.PYTHON):
-        yield Job(["flake8", f"--config={settings}", str(path)], [path], [settings])
+        yield Job(["flake8", f"--config={settings}", str(path)], [path], [settings],
+                  batch=("flake8",), takes_more_files=True)
 
 
 def mypy(tree: Tree, build: Path) -> Iterator[Job]:
-    """All packages are one program. Each other folder is its own, so two of them may have scripts of the same name."""
+    """All packages are one program. Each other folder is its own, so two of them may have scripts of the same name.
+
+    The programs share a cache, so that mypy analyses the standard library and our packages once. As one batch, they take
+    turns in it.
+    """
     programs: dict[Path, list[Path]] = {}
     for path in tree.linted_in(Language.PYTHON):
         if not is_test(path):
             is_in_package = (tree.root / path.parent / "__init__.py").exists()
             programs.setdefault(Path() if is_in_package else path.parent, []).append(path)
     inputs = Inputs(tree.root, build, list(map(str, tree.all_in(Language.PYTHON))))
-    for folder, paths in sorted(programs.items()):
+    for _, paths in sorted(programs.items()):
         imported = sorted({Path(file) for path in paths for file in inputs.of_script(str(path))})
         yield Job(["mypy", "--strict", "--config-file=", "--scripts-are-modules",
                    "--follow-imports=silent", "--no-error-summary",
-                   f"--cache-dir={build / 'lint/mypy' / folder}", *map(str, paths)],
-                  paths, imported)
+                   f"--cache-dir={build / 'lint/mypy'}", *map(str, paths)],
+                  paths, imported, batch=("mypy",))
 
 
 def eslint(tree: Tree) -> Iterator[Job]:
@@ -127,10 +140,10 @@ def eslint(tree: Tree) -> Iterator[Job]:
     modules = os.pathsep.join(["/usr/share/nodejs", "/usr/lib/nodejs"])
     for path in tree.linted_in(Language.JAVASCRIPT):
         yield Job(["eslint", "--no-eslintrc", "--no-ignore", f"--config={settings}",
-                   "--format=unix", str(path)], [path], [settings], {"NODE_PATH": modules})
+                   "--format=unix", str(path)], [path], [settings], {"NODE_PATH": modules},
+                  batch=("eslint",), takes_more_files=True)
 
 
 def all_jobs(tree: Tree, build: Path) -> list[Job]:
-    """The quick linters come first, so that their findings show at once."""
     return [*shellcheck(tree), *flake8(tree), *eslint(tree), *mypy(tree, build),
             *clang_tidy(tree, build)]

@@ -8,6 +8,8 @@ import re
 import shutil
 import subprocess
 import sys
+import tempfile
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -17,6 +19,7 @@ from handout.usage_error import UsageError, Progress
 from tools.launcher.command_line import read_own
 from tools.lint.batches import batches_of, find_suspects
 from tools.lint.clean_results import CleanResults
+from tools.lint.library_headers import precompile
 from tools.lint.linters import Job, all_jobs
 from tools.lint.sources import Tree, read_tree
 from tools.upkeep.changes import changes_of
@@ -58,8 +61,7 @@ def without_missing_programs(jobs: list[Job]) -> list[Job]:
 
 
 def findings_of(job: Job, root: Path) -> str:
-    run = subprocess.run(job.command, cwd=root, env=os.environ | job.environment, text=True,
-                         errors="replace", stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    run = job.run(root)
     if run.returncode == 0:
         return ""
     # clang-tidy also counts the findings in libraries, which it does not show.
@@ -67,17 +69,27 @@ def findings_of(job: Job, root: Path) -> str:
     return findings or f"{job.files[0]}: exit code {run.returncode}"
 
 
-def run_batch(batch: list[Job], root: Path, clean: CleanResults) -> list[Outcome]:
-    marks = [clean.mark_of(job) for job in batch]
-    unknown = [job for job, mark in zip(batch, marks) if not mark.exists()]
-    suspects = find_suspects(unknown, root)
-    outcomes = []
-    for job, mark in zip(batch, marks):
-        findings = findings_of(job, root) if job in suspects else ""
-        if not findings and mark == clean.mark_of(job):  # otherwise a file was edited meanwhile
-            mark.touch()
-        outcomes.append(Outcome(job, findings, was_known=job not in unknown))
-    return outcomes
+def run_jobs(jobs: list[Job], root: Path, clean: CleanResults, threads: int) -> Iterator[Outcome]:
+    marks = {id(job): clean.mark_of(job) for job in jobs}
+    unknown = []
+    for job in jobs:
+        if marks[id(job)].exists():
+            yield Outcome(job, was_known=True)
+        else:
+            unknown.append(job)
+
+    with tempfile.TemporaryDirectory() as scratch, ThreadPoolExecutor(threads) as pool:
+        precompiled = precompile(unknown, root, Path(scratch))
+
+        def run_batch(batch: list[Job]) -> list[Outcome]:
+            suspects = find_suspects(batch, root, precompiled)
+            return [Outcome(job, findings_of(job, root) if job in suspects else "") for job in batch]
+
+        for outcome in itertools.chain.from_iterable(pool.map(run_batch, batches_of(unknown, root))):
+            mark = marks[id(outcome.job)]
+            if not outcome.findings and mark == clean.mark_of(outcome.job):  # otherwise a file was edited meanwhile
+                mark.touch()
+            yield outcome
 
 
 def print_summary(outcomes: list[Outcome]) -> None:
@@ -117,9 +129,8 @@ def main() -> int:
         return FAULT
     jobs = runnable
     outcomes = []
-    with ThreadPoolExecutor(threads) as pool, Progress("linting", len(jobs)) as progress:
-        batches = pool.map(lambda batch: run_batch(batch, root, clean), batches_of(jobs))
-        for outcome in itertools.chain.from_iterable(batches):
+    with Progress("linting", len(jobs)) as progress:
+        for outcome in run_jobs(jobs, root, clean, threads):
             outcomes.append(outcome)
             progress.done += 1
             if outcome.findings:
