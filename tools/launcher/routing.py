@@ -20,6 +20,7 @@ from tools.launcher.command_line import CommandLine, asks_for_help, hint_of_near
 from tools.launcher.locks import TYPED, private_folder
 from tools.launcher.needed_labs import labs_named, tests_named
 from tools.launcher.packages import provide_packages
+from tools.launcher.phases import phase
 from tools.launcher.pinned_build import PinnedBuild
 from tools.launcher.processes import python_module
 from tools.launcher.progress import keep_progress
@@ -129,7 +130,8 @@ def _run(workspace: Workspace, line: CommandLine) -> int:
         scenarios.offer(workspace, labs, tests_named(workspace, line))
     if command.records_progress and workspace.awaits_first_build():
         _function_named("tools.launcher.hint:show_task_before_build")(workspace, line)
-    provide_packages(workspace, command)
+    with phase("installing"):
+        provide_packages(workspace, command)
     environment.export(workspace, environment.decide(workspace, command))
     if command.name == "test" and sys.stdout.isatty():
         add_fields(shows_warnings_later=True)
@@ -141,7 +143,9 @@ def _run(workspace: Workspace, line: CommandLine) -> int:
     if command.records_progress and workspace.work is not None:
         keep_progress(workspace.work, workspace.root)
     with PinnedBuild(workspace, line, labs) as pinned:
-        call = Call(workspace, line, labs, _provide_program(workspace, line, labs, pinned), pinned)
+        with phase("building"):
+            program = _provide_program(workspace, line, labs, pinned)
+        call = Call(workspace, line, labs, program, pinned)
         function = _function_named(command.function) if command.function else Call.finish_with_program
         code: int = function(call) or 0
         if code <= FAILED:
