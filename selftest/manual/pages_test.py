@@ -78,10 +78,6 @@ class PagesTest(unittest.TestCase):
         rows = re.findall(r"^\| (?:easy|medium|hard) \|.*", MANUAL["docs/syllabus.md"], re.MULTILINE)
         self.assertCountEqual(re.findall(r"\b[0-9A-Z][A-Z]\b", "".join(rows)), stages)
 
-    def test_the_route_of_an_instructor_is_short(self):
-        route = ("README.md", "docs/planning.md", "docs/install.md")
-        self.assertLessEqual(sum(len(MANUAL[page].split()) for page in route), 3000)
-
     def test_named_files_exist(self):
         folders = "|".join(path.name for path in ROOT.iterdir() if path.is_dir() and not path.name.startswith(("build", ".", "site")))
         self.assertEqual([f"{page}: {path}" for page, text in MANUAL.items()

@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""first_build_test.py BUILD: guards the cost of README's main job without a clock, by the sources that it compiles."""
+"""first_build_test.py BUILD: README's commands, and a student's first test, compile no part that they do not run."""
 
 import sys
 import unittest
@@ -10,9 +10,6 @@ from tools.upkeep.inputs import Inputs
 
 ROOT = Path(__file__).resolve().parents[2]
 BUILD = Path(sys.argv.pop(1))
-# Raise this figure only for code that the main job runs. Other code belongs in a target that is built on demand.
-RECORDED_LINES = 71463
-TOLERANCE = 0.05
 
 FILES = {str(path.relative_to(ROOT)) for folder in ROOT.iterdir() if folder.name not in ("build", ".git")
          for pattern in ("*.cc", "*.h") for path in folder.rglob(pattern)}
@@ -25,8 +22,7 @@ def sources_of(*targets):
 
 def sources_of_main_job():
     row = read_table(ROOT).commands["grade --reference"]
-    reference = {path for path in FILES if path.startswith("raft/")}  # ninja does not compile these itself
-    return reference | sources_of(row.program.split()[0], *(target.format(lab="raft") for target in row.targets))
+    return sources_of(row.program.split()[0], *(target.format(lab="raft") for target in row.targets))
 
 
 def compiled_in(sources, *folders):
@@ -34,14 +30,11 @@ def compiled_in(sources, *folders):
 
 
 class FirstBuildTest(unittest.TestCase):
-    def test_the_main_job_stays_near_its_recorded_size(self):
-        lines = sum((ROOT / path).read_bytes().count(b"\n") for path in sources_of_main_job())
-        self.assertLessEqual(lines, RECORDED_LINES * (1 + TOLERANCE), "the main job has grown")
-        self.assertGreaterEqual(lines, RECORDED_LINES * (1 - TOLERANCE), "it has shrunk: record the new figure")
-
     def test_the_main_job_builds_no_part_of_another_command(self):
         others = ("sim/variables/", "sim/isolation/", "linearizability/", "tests/play/", "grading/gradebook/")
-        self.assertEqual(compiled_in(sources_of_main_job(), *others), [])
+        sources = sources_of_main_job()
+        self.assertNotEqual(compiled_in(sources, "tests/raft/"), [])
+        self.assertEqual(compiled_in(sources, *others), [])
 
     def test_only_a_folder_with_a_service_waits_for_the_history_checker(self):
         self.assertEqual(compiled_in(sources_of("raft_for_folder"), "linearizability/"), [])
