@@ -1,10 +1,10 @@
 # The functions that declare the checks of Raftlab itself (selftest/checks.md).
 
-# raftlab_unit_test(NAME [QUICK] [SOURCES a_test.cc...] [ALONE b_test.cc...] [LONG Suite.Test...] [ABOUT paths...]
+# raftlab_unit_test(NAME [QUICK] [COLD] [SOURCES a_test.cc...] [ALONE b_test.cc...] [LONG Suite.Test...] [ABOUT paths...]
 # DEPS targets...): the framework's own tests, by default all of the current folder. Sources in ALONE share names with
 # others. The tests in LONG are left to the long run. ABOUT has the files that the program reads when it runs.
 function(raftlab_unit_test name)
-  cmake_parse_arguments(ARG "QUICK" "" "SOURCES;ALONE;LONG;ABOUT;DEPS" ${ARGN})
+  cmake_parse_arguments(ARG "QUICK;COLD" "" "SOURCES;ALONE;LONG;ABOUT;DEPS" ${ARGN})
   if(NOT ARG_SOURCES)
     file(GLOB ARG_SOURCES RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_test.cc)
     list(REMOVE_ITEM ARG_SOURCES ${ARG_ALONE} "")
@@ -21,9 +21,13 @@ function(raftlab_unit_test name)
     set(kind QUICK)
     add_dependencies(quick_checks ${name})
   endif()
-  raftlab_check(${name} ${kind} ABOUT ${ARG_ABOUT} COMMAND ${name} --gtest_filter=*-${long})
+  set(cold)
+  if(ARG_COLD)
+    set(cold COLD)
+  endif()
+  raftlab_check(${name} ${kind} ${cold} ABOUT ${ARG_ABOUT} COMMAND ${name} --gtest_filter=*-${long})
   if(long)
-    raftlab_check(${name}_long LONG COMMAND $<TARGET_FILE:${name}> --gtest_filter=${long})
+    raftlab_check(${name}_long LONG ${cold} COMMAND $<TARGET_FILE:${name}> --gtest_filter=${long})
   endif()
 endfunction()
 
@@ -41,14 +45,15 @@ function(raftlab_about name)
   set_property(GLOBAL APPEND_STRING PROPERTY raftlab_checks_about "${name}=${subjects}\n")
 endfunction()
 
-# raftlab_check(NAME [QUICK|LONG|SOAK] [RANK n] [ABOUT subjects...] [NEEDS programs...] COMMAND words...): a test that is a
+# raftlab_check(NAME [QUICK|LONG|SOAK] [COLD] [RANK n] [ABOUT subjects...] [NEEDS programs...] COMMAND words...): a test that is a
 # command; exit code 77 skips it. So does a missing program. Without LONG or SOAK, it is part of the everyday
 # `./lab selftest`. A QUICK check needs only the target quick_checks.
+# A COLD check goes without the compiler's cache that the others share (selftest/shared/cc1plus).
 # ABOUT is for raftlab_about(). A command that begins with a target is about that target. Without a subject, the check runs
 # for every change.
 # Each check is a step with a recorded result and CPU time (selftest/step.sh). Steps with a RANK start first: 1, 2, 3...
 function(raftlab_check name)
-  cmake_parse_arguments(ARG "QUICK;LONG;SOAK" "RANK" "ABOUT;NEEDS;COMMAND" ${ARGN})
+  cmake_parse_arguments(ARG "QUICK;LONG;SOAK;COLD" "RANK" "ABOUT;NEEDS;COMMAND" ${ARGN})
   if(ARG_NEEDS)
     list(PREPEND ARG_COMMAND ${PROJECT_SOURCE_DIR}/selftest/needs.sh ${ARG_NEEDS} --)
   endif()
@@ -72,6 +77,9 @@ function(raftlab_check name)
     set_tests_properties(${name} PROPERTIES LABELS "framework;long" TIMEOUT 7200)
   elseif(ARG_SOAK)
     set_tests_properties(${name} PROPERTIES LABELS "framework;soak" TIMEOUT 86400 PROCESSORS 2)
+  endif()
+  if(ARG_COLD)
+    set_tests_properties(${name} PROPERTIES ENVIRONMENT_MODIFICATION COMPILER_PATH=unset:)
   endif()
   if(ARG_RANK)
     math(EXPR cost "1000000 - ${ARG_RANK}")  # ctest starts with the highest cost, and measures the others in seconds

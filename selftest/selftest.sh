@@ -65,6 +65,12 @@ fi
 
 steps=$build/${kind}_run
 
+# Not in the build folder, which the user of a sandbox may be unable to reach.
+shared=$(mktemp -d) || exit 3
+trap 'rm -rf "$shared"' EXIT
+# shellcheck source=selftest/shared/set_up.sh
+. "$here/shared/set_up.sh" && share_work "$shared" "${python[0]}" || exit 3
+
 # report STEP...: prints a table of the results. Fails unless each step has passed or was skipped.
 report() {
   local step

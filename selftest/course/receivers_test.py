@@ -7,11 +7,13 @@ import shutil
 import sys
 import unittest
 import zipfile
+from pathlib import Path
 
 from sample_course import DOCUMENT, PART, PUBLIC_TESTS, SampleCourse, copy_without_own_lab, read_folder, solution
 
 from handout.files import read_text, write_files
 from selftest.handout.repository import REPOSITORY, WORK
+from selftest.package.installation import install_package
 
 AUTOGRADER = WORK / "autograder"
 # The handout is built at the same path as the autograder's tree, so that they share objects in the compiler's cache.
@@ -52,9 +54,7 @@ class Handout(Receiver):
 class Folder(Receiver):
     def test_a_student_with_the_package_tests_and_submits(self):
         prefix, folder = self.work / "package", self.work / "my-labs"
-        for component in ("raftlab", "student"):
-            self.expect(0, "cmake", "--install", os.environ["RAFTLAB_BUILD"], "--prefix", prefix,
-                        "--component", component)
+        install_package(Path(os.environ["RAFTLAB_BUILD"]), prefix)
         self.type(self.work, prefix / "bin/raftlab", "start", "2A", folder, "--course", self.publish())
         self.solve_and_test(folder)
         write_files(folder, {DOCUMENT: "My rationale."})

@@ -20,6 +20,7 @@ from odd_machines import MACHINES, OddMachine
 from refusals import refuse
 
 from handout.labs import ROOT
+from selftest.package.installation import install_package
 from selftest.package.installed import BUILD, InstalledCase
 from tools.install.package.__main__ import write_share
 from tools.install.package.sources import Sources
@@ -76,9 +77,7 @@ class OddMachinesTest(InstalledCase):
             (prefix / "bin").mkdir(parents=True)
             (prefix / "bin/raftlab").symlink_to(ROOT / "tools/install/clone/raftlab")
             return
-        for component in ("raftlab", "student"):
-            subprocess.run(["cmake", "--install", BUILD, "--prefix", prefix, "--component", component], check=True,
-                           stdout=subprocess.DEVNULL, env=os.environ | {"LAB_NO_PRACTICE": "1"})
+        install_package(BUILD, prefix)
 
     @classmethod
     def setUpClass(cls):

@@ -6,7 +6,6 @@ import json
 import re
 import resource
 import shutil
-import subprocess
 import tarfile
 import unittest
 from pathlib import Path
@@ -17,6 +16,7 @@ from installed import BUILD, InstalledCase
 from handout.files import write_files
 from handout.labs import ROOT, version_of
 from handout.site.installers import ARCHIVE_FOLDER, PROCESSORS, SHIPPED, archive_name
+from selftest.package.installation import install_package
 
 TEST = "tests/kvserver/kv_1a_first_test.cc"
 FIRST_PUT = """#include "tests/harness/registry.h"
@@ -35,9 +35,7 @@ def cpu_seconds() -> float:
 class CourseWalk(InstalledCase):
     @classmethod
     def install(cls, prefix: Path) -> None:
-        for component in ("raftlab", "student", "staff"):
-            subprocess.run(["cmake", "--install", BUILD, "--prefix", prefix, "--component", component], check=True,
-                           stdout=subprocess.DEVNULL)
+        install_package(BUILD, prefix, with_staff=True)
         # Stand-ins for the release's portable archives, which take too long to build.
         shipped = prefix / "lib/raftlab-staff/programs" / SHIPPED
         shipped.mkdir(exist_ok=True)

@@ -16,6 +16,7 @@ from installed import BUILD, contents_of
 from handout.files import write_files
 from handout.labs import ROOT, load_labs
 from handout.layout import place_of
+from selftest.package.installation import install_package
 from tools.install.package.sources import Sources
 
 
@@ -23,9 +24,7 @@ class FolderTest(course_in_folder.CourseInFolder, evidence.EvidenceInFolder,
                  lab_of_course_in_folder.LabOfCourseInFolder):
     @classmethod
     def install(cls, prefix: Path) -> None:
-        for component in ("raftlab", "student"):
-            subprocess.run(["cmake", "--install", BUILD, "--prefix", prefix, "--component", component], check=True,
-                           stdout=subprocess.DEVNULL)
+        install_package(BUILD, prefix)
 
     def test_a_small_folder_gives_the_run_of_the_checkout(self):
         folder = self.start("1A")

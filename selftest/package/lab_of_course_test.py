@@ -10,7 +10,6 @@ import json
 import os
 import re
 import shutil
-import subprocess
 import sys
 import unittest
 from pathlib import Path
@@ -23,6 +22,7 @@ from installed import BUILD, InstalledCase, contents_of
 from handout.files import read_text, text_of, write_files
 from handout.labs import ROOT
 from handout.site.leaks import unpacked
+from selftest.package.installation import install_package
 
 SETTINGS = """name = "Raft with batching"
 released = "6A"
@@ -82,12 +82,6 @@ class Outcome(NamedTuple):
     failures: dict[str, str]  # the violated rule, by test
 
 
-def install(prefix, *components):
-    for component in ("raftlab", *components):
-        subprocess.run(["cmake", "--install", BUILD, "--prefix", prefix, "--component", component], check=True,
-                       stdout=subprocess.DEVNULL)
-
-
 def failures_in(runs):
     return {run["test"]: run["rule"]["id"] for run in runs if run["verdict"] not in ("pass", "skip")}
 
@@ -101,7 +95,7 @@ class LabOfCourse(InstalledCase):
 
     @classmethod
     def install(cls, prefix):
-        install(prefix, "student", "staff")
+        install_package(BUILD, prefix, with_staff=True)
 
     def setUp(self):
         self.environment |= {"CCACHE_DISABLE": "1"}
@@ -112,7 +106,7 @@ class LabOfCourse(InstalledCase):
                                   "tests/raft/raft_2b_quiet_test.cc": QUIET_TEST})
         self.home = self.work / "home"  # all that the student has: a package without the staff's, a cache, a folder
         self.folder = self.home / "my-labs"
-        install(self.home / "package", "student")
+        install_package(BUILD, self.home / "package")
         self.server = CourseServer(self.work / "site/downloads")
         self.addCleanup(self.server.stop)
 

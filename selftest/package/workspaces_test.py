@@ -5,7 +5,6 @@ Types each student's command of the table in each kind of workspace. A command w
 example of its help, so a new one cannot be forgotten. With --slow, only the pairs that compile much run.
 """
 
-import os
 import shlex
 import signal
 import subprocess
@@ -19,6 +18,7 @@ from installed import BUILD, InstalledCase
 from handout.files import write_files
 from handout.labs import ROOT, lab_of, load_labs
 from handout.tree import Edition, tree_of
+from selftest.package.installation import install_package
 from selftest.serve.cluster import free_port
 from tools.install.package.sources import Sources
 from tools.launcher.table import LEARNER, STUDENT, read_table
@@ -85,9 +85,7 @@ def belongs(command, kind):
 class WorkspacesTest(InstalledCase):
     @classmethod
     def install(cls, prefix):
-        for component in ("raftlab", "student", "staff"):
-            subprocess.run(["cmake", "--install", BUILD, "--prefix", prefix, "--component", component], check=True,
-                           stdout=subprocess.DEVNULL, env=os.environ | {"LAB_NO_PRACTICE": "1"})
+        install_package(BUILD, prefix, with_staff=True)
 
     def setUp(self):
         self.environment["LAB_NO_INSTALL"] = "1"

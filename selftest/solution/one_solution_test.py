@@ -5,13 +5,13 @@ import csv
 import json
 import re
 import shutil
-import subprocess
 import unittest
 
 from installed import BUILD, InstalledCase
 
 from handout.cut import solution_of
 from handout.files import write_files
+from selftest.package.installation import install_package
 from selftest.solution.drawn_trees import LAB, SERVER, TAG, draw_tree
 
 GIT = ["git", "-c", "user.name=a", "-c", "user.email=a@example.edu"]
@@ -23,9 +23,7 @@ class SolutionCase(InstalledCase):
 
     @classmethod
     def install(cls, prefix):
-        for component in ("raftlab", "student"):
-            subprocess.run(["cmake", "--install", BUILD, "--prefix", prefix, "--component", component], check=True,
-                           stdout=subprocess.DEVNULL)
+        install_package(BUILD, prefix)
 
     def setUp(self):
         self.folder = self.work / "my folder"

@@ -10,7 +10,7 @@ root=$(realpath "${1:?the folder of the repository}")
 # shellcheck source=selftest/checks.sh
 . "$(dirname "$0")/../checks.sh"
 mkdir -p "$work/project/selftest" && cd "$work/project" || exit 2
-cp "$root"/selftest/{selftest.sh,step.sh,needs.sh,declarations.cmake,slow_checks.cmake} selftest/
+cp -r "$root"/selftest/{selftest.sh,shared,step.sh,needs.sh,declarations.cmake,slow_checks.cmake} selftest/
 
 {
   echo 'cmake_minimum_required(VERSION 3.25)'
