@@ -5,9 +5,8 @@
 # shellcheck source=selftest/checks.sh
 . "$(dirname "${BASH_SOURCE[0]}")/checks.sh"
 
-for chromium in chromium chromium-browser google-chrome ''; do
-  command -v "$chromium" >/dev/null && break
-done
+# This build of Chromium has no user interface, so it starts in a third of the time.
+chromium=$(command -v chromium-headless-shell)
 
 # load PAGE[#STATE] [SCRIPT]: loads the page, runs its own script and then SCRIPT. Writes the page's DOM to $work/dom, and
 # the console's lines to $work/console.
@@ -16,7 +15,7 @@ load() {
   [[ $1 == *#* ]] && state=#${1#*#}
   cp "$file" "$work/page.html"
   [[ $# == 1 ]] || printf '<script>\n{ %s }\n</script>\n' "$2" >>"$work/page.html"
-  timeout 120 "$chromium" --headless --no-sandbox --disable-gpu --disable-dev-shm-usage --window-size=1400,900 \
+  timeout 120 "$chromium" --no-sandbox --disable-gpu --disable-dev-shm-usage --window-size=1400,900 \
     --user-data-dir="$work/profile" --enable-logging=stderr --virtual-time-budget=5000 \
     --dump-dom "file://$work/page.html$state" >"$work/dom" 2>"$work/stderr" </dev/null ||
     fail "$1: Chromium ended with $?: $(tail -n 3 "$work/stderr")"

@@ -33,7 +33,7 @@ if(LAB_SOLUTION)
                       grading/course_site* grading/judge_version*
                 COMMAND ${python} ${here}/limits_test.py Entries Runs)
   raftlab_check(course_marks ABOUT handout/course ${class_reports} grading/gradebook docs/marks.md
-                NEEDS chromium COMMAND ${python} ${here}/marks_test.py)
+                NEEDS chromium-headless-shell COMMAND ${python} ${here}/marks_test.py)
   raftlab_check(typed_name ABOUT lab handout/usage_error.py tools/command_line ${terminal} grading/*.cc
                 COMMAND ${python} ${here}/typed_name_test.py)
   raftlab_check(course_own_lab LONG COMMAND ${python} ${here}/own_lab_test.py)

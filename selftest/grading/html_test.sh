@@ -10,7 +10,7 @@ set -uo pipefail
 made_up_class=$1
 # shellcheck source=selftest/browser.sh
 . "$(dirname "$0")/../browser.sh"
-[[ -n $chromium ]] || { echo "skipped: no Chromium; apt-get install chromium"; exit 77; }
+[[ -n $chromium ]] || { echo "skipped: no Chromium; apt-get install chromium-headless-shell"; exit 77; }
 
 # order PAGE WANTED: checks the names of the visible rows, in their order.
 order() {

@@ -6,10 +6,10 @@ raftlab_check(core_pages NEEDS markdown-it COMMAND ${python} ${here}/core_pages_
 set(book tools/launcher/read.py tools/launcher/book handout/chapter*.py handout/inert_html.py handout/comments.py
          handout/boxes.py handout/boxes.css)
 raftlab_check(book NEEDS markdown-it pygmentize COMMAND ${python} ${here}/book_test.py Chapters Books)
-raftlab_check(book_in_browser ABOUT ${book} NEEDS markdown-it pygmentize chromium COMMAND ${python} ${here}/book_test.py InBrowser)
+raftlab_check(book_in_browser ABOUT ${book} NEEDS markdown-it pygmentize chromium-headless-shell COMMAND ${python} ${here}/book_test.py InBrowser)
 raftlab_check(same_page ABOUT ${book} handout/site handout/course NEEDS markdown-it mkdocs
               COMMAND ${python} ${here}/same_page_test.py Texts)
-raftlab_check(same_page_in_browser LONG NEEDS markdown-it mkdocs chromium COMMAND ${python} ${here}/same_page_test.py InBrowser)
+raftlab_check(same_page_in_browser LONG NEEDS markdown-it mkdocs chromium-headless-shell COMMAND ${python} ${here}/same_page_test.py InBrowser)
 raftlab_check(page_api ABOUT handout/pages/?A.md handout/pages/2?.md handout/skeletons *.h
               COMMAND ${python} ${here}/page_api_test.py ${CMAKE_CXX_COMPILER})
 raftlab_check(public_api ABOUT docs tools/publish/templates examples *.h
@@ -30,5 +30,5 @@ if(LAB_SOLUTION AND PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/rel
                 NEEDS mkdocs COMMAND ${python} ${here}/site_test.py Folder Folds StartPage Installers
                                      Students.test_a_secret_on_a_page_stops_the_site)
   raftlab_check(students_site LONG NEEDS mkdocs COMMAND ${python} ${here}/site_test.py Students)
-  raftlab_check(whole_site LONG NEEDS mkdocs chromium COMMAND ${python} ${here}/site_test.py Project)
+  raftlab_check(whole_site LONG NEEDS mkdocs chromium-headless-shell COMMAND ${python} ${here}/site_test.py Project)
 endif()

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import IO, Any
 
 LONGEST_WAIT = 300  # seconds
-_FLAGS = ["--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
+_FLAGS = ["--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
           "--disable-component-update", "--disable-sync", "--remote-debugging-pipe"]
 
 
@@ -98,7 +98,7 @@ class Tab:
 @contextlib.contextmanager
 def open_tab(profile: Path) -> Iterator[Tab]:
     as_root = ["--no-sandbox"] if os.geteuid() == 0 else []
-    command = ["chromium", *_FLAGS, *as_root, f"--user-data-dir={profile}"]
+    command = ["chromium-headless-shell", *_FLAGS, *as_root, f"--user-data-dir={profile}"]
     # Chromium reads its commands from file 3, and writes to file 4. It ends when its pipe is closed.
     with subprocess.Popen(["bash", "-c", 'exec "$@" 3<&0 4>&1 </dev/null &>/dev/null', "-", *command],
                           stdin=subprocess.PIPE, stdout=subprocess.PIPE) as browser:

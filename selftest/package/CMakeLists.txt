@@ -15,14 +15,14 @@ if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")  # ./lab s
                 NEEDS gdb COMMAND ${python} ${here}/learner_test.py)
   raftlab_check(play_page ABOUT tools/play ${pictures} tests/play tests/raft/play tools/launcher/scenarios.py
                       tools/launcher/local_server.py
-                NEEDS chromium COMMAND ${python} ${here}/play_page_test.py Checkout)
+                NEEDS chromium-headless-shell COMMAND ${python} ${here}/play_page_test.py Checkout)
   raftlab_check(play_session ABOUT tools/play ${pictures} tests/play tests/raft/play
-                NEEDS chromium COMMAND ${python} ${here}/play_session_test.py)
-  raftlab_check(play_in_folder LONG NEEDS chromium COMMAND ${python} ${here}/play_page_test.py Folder)
+                NEEDS chromium-headless-shell COMMAND ${python} ${here}/play_session_test.py)
+  raftlab_check(play_in_folder LONG NEEDS chromium-headless-shell COMMAND ${python} ${here}/play_page_test.py Folder)
   raftlab_check(workspaces RANK 1 ABOUT ${the_launcher} tools/publish tools/install COMMAND ${python} ${here}/workspaces_test.py)
   raftlab_check(all_workspaces LONG RANK 5 COMMAND ${python} ${here}/workspaces_test.py --slow)
   raftlab_check(scenarios_in_workspaces LONG RANK 5 COMMAND ${python} ${here}/scenarios_test.py)
-  raftlab_check(first_day LONG RANK 5 NEEDS micromamba debootstrap mkdocs chromium COMMAND ${python} ${here}/first_day_test.py)
+  raftlab_check(first_day LONG RANK 5 NEEDS micromamba debootstrap mkdocs chromium-headless-shell COMMAND ${python} ${here}/first_day_test.py)
 endif()
 set(of_folders tools/install/folder tools/launcher/updates.py handout/update.py handout/editable.py handout/records.py
                handout/files.py handout/usage_error.py selftest/package/forked.py)

@@ -65,7 +65,7 @@ class Exercises(Claims):
     def test_correct_run_breaks_no_rule(self):
         self.assertRegex(self.solve("", 0, "none")[1], "Right  no rule is violated")
 
-    @unittest.skipUnless(shutil.which("chromium"), "no Chromium")
+    @unittest.skipUnless(shutil.which("chromium-headless-shell"), "no Chromium")
     def test_an_exercise_can_be_tried_again(self):
         with open_tab(self.work / "profile") as tab:
             tab.open(f"{(self.work / '2A.html').as_uri()}#2")

@@ -74,7 +74,7 @@ linearize 0 'model register) is linearizable' "$work/jepsen" --initial 0 --ignor
 
 if [[ -z $chromium ]]; then
   [[ $failures == 0 ]] || exit 1
-  echo "the pages were skipped: no Chromium; apt-get install chromium"
+  echo "the pages were skipped: no Chromium; apt-get install chromium-headless-shell"
   exit 77
 fi
 

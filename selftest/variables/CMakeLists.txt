@@ -30,7 +30,7 @@ if(NOT LAB_ON_PAXOS)
   raftlab_check(wrong_write_gate LONG COMMAND ${in_tree} ${here}/wrong_write_test.py Long)
 endif()
 raftlab_check(variables_page ABOUT ${pictures} tests/raft tests/oracles/diagnosis
-              NEEDS chromium COMMAND ${python} ${here}/page_test.py)
+              NEEDS chromium-headless-shell COMMAND ${python} ${here}/page_test.py)
 
 # The other compiler, and DWARF 5. The check standard_with_conda has the zoo with conda-forge's compiler and libraries.
 add_custom_command(OUTPUT zoo_clang.o DEPENDS zoo.cc

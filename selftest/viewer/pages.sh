@@ -6,7 +6,7 @@
 
 # shellcheck source=selftest/browser.sh
 . "$(dirname "$0")/../browser.sh"
-[[ -n $chromium ]] || { echo "skipped: no Chromium; apt-get install chromium"; exit 77; }
+[[ -n $chromium ]] || { echo "skipped: no Chromium; apt-get install chromium-headless-shell"; exit 77; }
 
 # draw PAGE TEST SEED COMMAND...: replays a run with this test program.
 draw() {
