@@ -13,7 +13,7 @@ raftlab_unit_test(gradebook_test SOURCES ${sources}
 target_compile_definitions(gradebook_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 file(GLOB sources CONFIGURE_DEPENDS submissions/*_test.cc)
-raftlab_unit_test(submissions_test SOURCES ${sources}
+raftlab_unit_test(submissions_test COLD SOURCES ${sources}
   LONG StudentBuildTest.TheReferenceBuilds StudentBuildTest.AServiceOn* StudentBuildTest.ShardsDoNot*
        StudentBuildTest.*Bomb* StudentBuildTest.ALargeObject* SplitBuildTest.Stray* SplitBuildTest.Rivals* SplitBuildTest.TheWork*
        SharedBuildTest.TheReference* SharedBuildTest.AGivenSourceFinds*
@@ -30,7 +30,7 @@ raftlab_check(export_command ABOUT ${class_reports} grading/gradebook made_up_cl
 
 # Each graded submission costs seconds of compiling. So own_files is the everyday case of a class.
 set(class_test ${CMAKE_COMMAND} -E env RAFTLAB=${tool} ${PROJECT_SOURCE_DIR}/bench/class.sh)
-raftlab_check(one_submission QUICK ABOUT ${class_reports} grading/gradebook tests/raft handout/*.py handout/skeletons
+raftlab_check(one_submission QUICK COLD ABOUT ${class_reports} grading/gradebook tests/raft handout/*.py handout/skeletons
               COMMAND ${here}/one_submission_test.sh ${tool} ${PROJECT_SOURCE_DIR})
 raftlab_check(class LONG COMMAND ${class_test} --seeds 1 reference_zip old_term_commit type_error)
 raftlab_check(handing_in LONG COMMAND ${here}/handing_in_test.sh ${tool})
@@ -70,9 +70,10 @@ raftlab_check(semester LONG COMMAND ${here}/semester_test.sh ${tool})
 raftlab_check(small_semester LONG COMMAND ${here}/whole_semester_test.sh ${tool} 20)
 raftlab_check(whole_semester SOAK COMMAND ${here}/whole_semester_test.sh ${tool})
 raftlab_check(whole_class SOAK COMMAND ${class_test} --seeds 2 --interrupt)
-raftlab_check(attacks ABOUT selftest/attacks COMMAND ${here}/attacks_test.sh ${tool} forged_pass zip_slip)
-raftlab_check(all_attacks LONG RANK 5 COMMAND ${here}/attacks_test.sh ${tool})
-raftlab_check(large_class SOAK COMMAND ${here}/attacks_test.sh ${tool} --crowd)
+# An attack must meet the sandbox as it is, without the folder of the checks' cache.
+raftlab_check(attacks COLD ABOUT selftest/attacks COMMAND ${here}/attacks_test.sh ${tool} forged_pass zip_slip)
+raftlab_check(all_attacks LONG COLD RANK 5 COMMAND ${here}/attacks_test.sh ${tool})
+raftlab_check(large_class SOAK COLD COMMAND ${here}/attacks_test.sh ${tool} --crowd)
 
 # Do the tests kill every known bug, and does the command that says so work?
 raftlab_check(some_bugs_of_raft ABOUT tests/raft grading/known_bugs COMMAND ${tool} mutants --quick --jobs 1 E02 E28 RT4)

@@ -20,7 +20,7 @@ from odd_machines import MACHINES, OddMachine
 from refusals import refuse
 
 from handout.labs import ROOT
-from selftest.package.installation import install_package
+from selftest.package.installation import install_package, prepare_clone
 from selftest.package.installed import BUILD, InstalledCase
 from tools.install.package.__main__ import write_share
 from tools.install.package.sources import Sources
@@ -76,6 +76,7 @@ class OddMachinesTest(InstalledCase):
         if not IS_SLOW:
             (prefix / "bin").mkdir(parents=True)
             (prefix / "bin/raftlab").symlink_to(ROOT / "tools/install/clone/raftlab")
+            prepare_clone()
             return
         install_package(BUILD, prefix)
 

@@ -8,6 +8,7 @@ import subprocess
 from pathlib import Path
 
 from handout.files import locked
+from handout.labs import ROOT
 
 
 def install_package(build: Path, prefix: Path, with_staff: bool = False) -> None:
@@ -24,16 +25,22 @@ def install_package(build: Path, prefix: Path, with_staff: bool = False) -> None
     subprocess.run(["cp", "-aT", original, prefix], check=True)
 
 
+def prepare_clone() -> None:
+    """Makes the package for the folders of this clone, as their first command would."""
+    subprocess.run([ROOT / "tools/install/clone/raftlab", "help"], check=True, stdout=subprocess.DEVNULL)
+    _translate_modules(ROOT / "build/student/share/raftlab")
+
+
 def _install(build: Path, prefix: Path, with_staff: bool) -> None:
     if with_staff:
         install_package(build, prefix)
     for component in ["staff"] if with_staff else ["raftlab", "student"]:
         subprocess.run(["cmake", "--install", build, "--prefix", prefix, "--component", component], check=True,
                        stdout=subprocess.DEVNULL, env=os.environ | {"LAB_NO_PRACTICE": "1"})
-    translate_modules(prefix / "share/raftlab")
+    _translate_modules(prefix / "share/raftlab")
 
 
-def translate_modules(share: Path) -> None:
+def _translate_modules(share: Path) -> None:
     """Raftlab writes no bytecode, so each of a check's commands would translate the same modules again."""
     for folder in ("handout", "tools"):
         compileall.compile_dir(share / folder, quiet=1, invalidation_mode=py_compile.PycInvalidationMode.CHECKED_HASH)

@@ -15,6 +15,7 @@ from installed import InstalledCase, contents_of
 
 from handout.files import write_files
 from handout.labs import ROOT
+from selftest.package.installation import prepare_clone
 from selftest.shortcuts.next_step_test import STEPS, versions_of
 
 
@@ -22,6 +23,7 @@ class LearnerTest(InstalledCase):
     @classmethod
     def install(cls, prefix: Path) -> None:
         prefix.mkdir()  # a clone needs no installation
+        prepare_clone()
 
     def setUp(self):
         self.environment["LAB_NO_INSTALL"] = "1"
@@ -49,6 +51,7 @@ class LearnerTest(InstalledCase):
     def test_from_the_skeleton_to_the_next_stage(self):
         self.assertRegex(self.run_in_terminal(self.folder, "./lab", "test", code=1),
                          r"(?s)1A, step 1 of.*add a table.*Next: write step 1")
+        self.assertEqual(list((self.folder / "build/release").rglob("*.gch")), [], "the clone has that header")
         self.lab("status", says="at step 1 of")
         self.lab("test", "--seeds", "1", code=1, says="1A: 0.0 of 100.0")
         self.lab("replay", code=1, says="seed 1")

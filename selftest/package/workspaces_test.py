@@ -18,7 +18,7 @@ from installed import BUILD, InstalledCase
 from handout.files import write_files
 from handout.labs import ROOT, lab_of, load_labs
 from handout.tree import Edition, tree_of
-from selftest.package.installation import install_package
+from selftest.package.installation import install_package, prepare_clone
 from selftest.serve.cluster import free_port
 from tools.install.package.sources import Sources
 from tools.launcher.table import LEARNER, STUDENT, read_table
@@ -86,6 +86,7 @@ class WorkspacesTest(InstalledCase):
     @classmethod
     def install(cls, prefix):
         install_package(BUILD, prefix, with_staff=True)
+        prepare_clone()
 
     def setUp(self):
         self.environment["LAB_NO_INSTALL"] = "1"

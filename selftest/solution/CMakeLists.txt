@@ -9,9 +9,9 @@ raftlab_check(one_solution RANK 2 ABOUT tools/launcher/testing.py ${python} ${he
 raftlab_check(one_solution_long LONG RANK 5 ${python} ${here}/one_solution_test.py Long)
 
 set(stamps ABOUT raftlab_solution selftest/solution/fake_tools.sh COMMAND ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR}
-    BUILDER=$<TARGET_FILE:raftlab_solution> COMPILER=${CMAKE_CXX_COMPILER})
-raftlab_check(source_stamp ${stamps} python3 -B ${here}/source_stamp_test.py Fake Real)
-raftlab_check(source_stamp_long LONG ${stamps} SEQUENCES=200 python3 -B ${here}/source_stamp_test.py)
+    BUILDER=$<TARGET_FILE:raftlab_solution> COMPILER=${CMAKE_CXX_COMPILER} NM_OPTIONS=${raftlab_nm_options})
+raftlab_check(source_stamp COLD ${stamps} python3 -B ${here}/source_stamp_test.py Fake Real)
+raftlab_check(source_stamp_long LONG COLD ${stamps} SEQUENCES=200 python3 -B ${here}/source_stamp_test.py)
 
 raftlab_check(test_program_linker ABOUT cmake ${python} ${here}/linker_test.py)
 # No raftlab_unit_test, because this source must have only the precompiled headers that a solution has.

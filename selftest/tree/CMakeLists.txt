@@ -13,13 +13,15 @@ raftlab_check(apt ABOUT lab cmake/unpacked_boost.cmake NEEDS apt-get dpkg-deb
               COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/apt_test.sh ${PROJECT_SOURCE_DIR})
 
 # The commands that run these checks, on a small project.
-raftlab_check(long_run ABOUT selftest/selftest.sh tools/upkeep
+raftlab_check(long_run ABOUT selftest/selftest.sh selftest/shared tools/upkeep
               COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/long_run_test.sh ${PROJECT_SOURCE_DIR})
 
 raftlab_check(changed ABOUT tools/upkeep COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/changed_test.py ${PROJECT_BINARY_DIR})
 raftlab_check(generate ABOUT handout/pages/make_figures COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/generate_test.py)
 raftlab_check(seed_plan ABOUT tests/*/known_bugs electives/tests/*/known_bugs tests/*/seeds.csv tests/*/costs.csv electives/tests/*/costs.csv
               COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/seed_plan_test.py)
+raftlab_check(compiler_cache ABOUT selftest/shared NEEDS g++ /usr/bin/python3
+              COMMAND python3 -B ${PROJECT_SOURCE_DIR}/selftest/shared/cache_test.py)
 raftlab_check(step_output ABOUT selftest/step.sh COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/step_output_test.sh)
 
 # Only ninja can tell which sources a target compiles.
