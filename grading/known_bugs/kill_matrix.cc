@@ -7,9 +7,9 @@
 #include <numeric>
 
 #include "absl/strings/str_cat.h"
-#include "grading/known_bugs/former_ids.h"
 #include "runner/catalog.h"
 #include "runner/results/points.h"
+#include "sim/rule.h"
 
 namespace grading {
 namespace {
@@ -230,7 +230,7 @@ std::optional<bool> NamesTheRule(const Mutant& mutant, const MutantResult& resul
   const auto is_listed = [&](const MutantTest& test) {
     return test.stage == mutant.stage &&
            std::ranges::any_of(mutant.reported_as, [&test](const std::string& id) {
-             return AcceptsRule(id, test.rule, test.stage);
+             return id == test.rule || id == sim::WithoutCase(test.rule);
            });
   };
   if (result.witness.killed()) return is_listed(result.witness);

@@ -144,9 +144,9 @@ std::optional<Witness> NewWitness(const Mutant& mutant, const MutantResult& resu
 // The id that the mutant's header should list, if it lists none yet.
 std::optional<std::string> NewRule(const Mutant& mutant, const MutantResult& result);
 
-// Does the kill name a rule that the header lists? Nothing without a kill or without such a list. The
-// witness decides if it has killed. Otherwise one test of the stage is enough, because a bug that meets
-// all tests also breaks rules further down.
+// Does the kill name a rule that the header lists, or a narrower case of one? Nothing without a kill or
+// without such a list. The witness decides if it has killed. Otherwise one test of the stage is enough,
+// because a bug that meets all tests also breaks rules further down.
 std::optional<bool> NamesTheRule(const Mutant& mutant, const MutantResult& result);
 
 // The value of one test.

@@ -7,7 +7,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "grading/known_bugs/former_ids.h"
 #include "grading/known_bugs/kill_matrix_report.h"
 
 namespace grading {
@@ -281,16 +280,19 @@ TEST(KillMatrixTest, OnlyAListedRuleMayReportABug) {
   EXPECT_EQ(NamesTheRule(bug, NothingYet(SamplePlan(), bug)), std::nullopt);
 }
 
-TEST(KillMatrixTest, AFormerIdAcceptsTheRuleThatTookOverItsFailures) {
-  Mutant bug = Bug(1);
-  bug.reported_as = {"raft.timer-reset"};
-  const Failing slow{.seed = 1, .rule = "raft.heartbeat-rate"};
-  EXPECT_EQ(FateOf(bug, RunAll(SamplePlan(), bug, {{"Raft2A.A", slow}})), Fate::kKilled);
-  EXPECT_TRUE(AcceptsRule("mapreduce.once", "mapreduce.keep-work", "MB"));
-  EXPECT_TRUE(AcceptsRule("mapreduce.once", "mapreduce.keep-work.never", "MB"));
-  EXPECT_FALSE(AcceptsRule("mapreduce.once", "mapreduce.keep-work", "MA"));
-  EXPECT_FALSE(AcceptsRule("mapreduce.keep-work", "mapreduce.once", "MB"));
-  EXPECT_FALSE(AcceptsRule("mapreduce.once", "mapreduce.output", "MB"));
+TEST(KillMatrixTest, AnIdAcceptsOnlyItsOwnRuleAndItsNarrowerCases) {
+  const auto fate = [](const std::string& listed, const std::string& reported) {
+    Mutant bug = Bug(1);
+    bug.reported_as = {listed};
+    return FateOf(bug, RunAll(SamplePlan(), bug, {{"Raft2A.A", {.seed = 1, .rule = reported}}}));
+  };
+  EXPECT_EQ(fate("raft.agreement", "raft.agreement"), Fate::kKilled);
+  EXPECT_EQ(fate("raft.agreement", "raft.agreement.alone"), Fate::kKilled);
+  EXPECT_EQ(fate("raft.agreement.alone", "raft.agreement.alone"), Fate::kKilled);
+  EXPECT_EQ(fate("raft.agreement.alone", "raft.agreement"), Fate::kMisnamed);
+  EXPECT_EQ(fate("raft.election.alone", "raft.election.alone-with-pre-vote"), Fate::kMisnamed);
+  EXPECT_EQ(fate("raft.election", "raft.election-rpcs"), Fate::kMisnamed);
+  EXPECT_EQ(fate("raft.timer-reset", "raft.heartbeat-rate"), Fate::kMisnamed);
 }
 
 TEST(KillMatrixTest, AnyRuleMayReportABugWithoutIds) {
