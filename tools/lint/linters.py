@@ -20,6 +20,8 @@ SETTINGS = Path(__file__).resolve().parent
 CLANG_TIDY = "clang-tidy"
 # Older versions run each check on the system's headers too, which takes most of their time.
 FAST_CLANG_TIDY = "clang-tidy-22"
+# clang-tidy follows pointers through a large heap, which is faster if glibc's malloc asks for huge pages.
+HUGE_PAGES = {"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864"}
 
 
 @dataclass(frozen=True)
@@ -95,7 +97,7 @@ def clang_tidy(tree: Tree, build: Path) -> Iterator[Job]:
         batch = (program, *checks, *map(str, own_folders), *switches) if file.suffix == ".cc" else ()
         yield Job([program, "--quiet", f"--config-file={settings}", *checks,
                    f"--header-filter={header_filter}", str(file), "--", "-xc++", *options],
-                  paths, [settings, *sorted(headers)], batch=batch)
+                  paths, [settings, *sorted(headers)], HUGE_PAGES, batch=batch)
 
 
 def shellcheck(tree: Tree) -> Iterator[Job]:
