@@ -76,8 +76,7 @@ raftlab_check(all_attacks LONG COLD RANK 5 COMMAND ${here}/attacks_test.sh ${too
 raftlab_check(large_class SOAK COLD COMMAND ${here}/attacks_test.sh ${tool} --crowd)
 
 # Do the tests kill every known bug, and does the command that says so work?
-raftlab_check(some_bugs_of_raft ABOUT tests/raft grading/known_bugs COMMAND ${tool} mutants --quick --jobs 1 E02 E28 RT4)
-raftlab_check(some_mutants ABOUT tests/raft tests/kvraft grading/known_bugs COMMAND ${tool} mutants --quick --jobs 1 E04 K01)
+raftlab_check(some_mutants ABOUT tests/raft tests/kvraft grading/known_bugs COMMAND ${tool} mutants --quick --jobs 1 E02 E04 E28 RT4 K01)
 raftlab_check(mutants_command LONG COMMAND ${here}/mutants_test.sh ${tool} ${PROJECT_SOURCE_DIR})
 set(quick_mutants env RAFTLAB_NO_ARCHIVES=1 ${tool} mutants --quick --sample all)
 raftlab_check(known_bugs LONG RANK 1 COMMAND ${quick_mutants} --no-variants --out ${PROJECT_BINARY_DIR}/known-bugs-report)
