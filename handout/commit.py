@@ -58,7 +58,8 @@ class Commit:
         return [(lab_of(last, self.labs), last) for _, last in self.course.labs_until(stage)]
 
     def is_plain(self, path: str) -> bool:
-        return path in self._own or (place_of(self.root, path).is_file() and not place_of(self.root, path).is_symlink())
+        place = place_of(self.root, path)
+        return path in self._own or (place.is_file() and not place.is_symlink())
 
     def read(self, paths: Collection[str]) -> Files:
         for path in paths:

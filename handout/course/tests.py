@@ -2,6 +2,7 @@
 """The graded tests, as their sources declare them. So a course is checked without a build."""
 
 import math
+import functools
 import re
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
@@ -85,10 +86,12 @@ def helpers_in(files: Files, idle: Collection[str]) -> list[str]:
     return [path for path in files if SUPPORT.fullmatch(path) and path.split("/")[1] not in unneeded]
 
 
+@functools.cache  # a command loads the same sources several times
 def without_comments(source: str) -> str:
     return _COMMENT_OR_TEXT.sub(lambda it: it[1] or "", source)
 
 
+@functools.cache
 def string_of(literals: str) -> str:
     """Returns the value of adjacent string literals of C++, on one line."""
     def unescaped(escape: re.Match[bytes]) -> bytes:
