@@ -46,8 +46,8 @@ def write(path: str, text: str) -> str:
 
 
 class BuildCase(unittest.TestCase):
-    tools = {"compiler": os.environ["COMPILER"], "linker": "ld", "nm": "nm", "objcopy": "objcopy",
-             "nm_options": os.environ["NM_OPTIONS"].split()}
+    tools = {"compiler": os.environ["COMPILER"], "linker": "ld", "nm": "nm", "objcopy": "objcopy"}
+    nm_options = os.environ["NM_OPTIONS"].split()
 
     def setUp(self) -> None:
         self.work = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
@@ -65,10 +65,10 @@ class BuildCase(unittest.TestCase):
               **fields) -> list[str] | int:
         """Returns what the linked functions return, or the exit code. `during` runs before and after one compiler."""
         build = self.work / name
-        request = {"nm_options": [], **self.tools, "framework": str(ROOT), "work": str(self.folder), "node_host": "",
+        request = {**self.tools, "framework": str(ROOT), "work": str(self.folder), "node_host": "",
                    "ready": [f"kvserver/program.cc {self.work}/ours/ready.a"], "moved": [],
                    "our_folders": [f"{self.work}/ours"],
-                   "link_options": [], "objects_depends": [], "covered_depends": [],
+                   "nm_options": self.nm_options, "link_options": [], "objects_depends": [], "covered_depends": [],
                    "rarely_edited": False, "on_paxos": False, "own_templates": False} | fields
         command = ["sh", f"{self.work}/launcher", self.tools["compiler"], "-std=c++20", "-fPIC", f"-I{self.folder}",
                    f"-I{ROOT}"]
@@ -136,6 +136,7 @@ class BuildCase(unittest.TestCase):
 
 class Fake(BuildCase):
     tools = dict.fromkeys(BuildCase.tools, str(Path(__file__).resolve().with_name("fake_tools.sh")))
+    nm_options = []
 
     def test_sequences(self) -> None:
         self.check_sequences(range(SEQUENCES))
