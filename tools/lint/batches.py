@@ -24,10 +24,10 @@ def batches_of(jobs: Sequence[Job], root: Path) -> list[list[Job]]:
     return quick + sorted(slow, key=len, reverse=True)
 
 
-def find_suspects(batch: list[Job], root: Path, precompiled: Path | None) -> list[Job]:
+def find_suspects(batch: list[Job], root: Path) -> list[Job]:
     """Returns the jobs that must run alone. All others are clean."""
     if batch[0].linter == CLANG_TIDY:
-        return joined_sources.find_suspects(batch, root, precompiled)
+        return joined_sources.find_suspects(batch, root)
     if len(batch) == 1 or not batch[0].takes_more_files:
         return batch
     run = batch[0].run(root, more_files=[job.files[0] for job in batch[1:]])

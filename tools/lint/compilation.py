@@ -13,6 +13,7 @@ import shlex
 from pathlib import Path
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
+_OF_LIBRARIES = ("NDEBUG", "_GLIBCXX_ASSERTIONS")  # these macros change the meaning of the system's headers
 
 
 @functools.cache
@@ -23,11 +24,6 @@ def _text_of(file: Path) -> str:
 @functools.cache
 def includes_of(file: Path) -> list[str]:
     return INCLUDE.findall(_text_of(file))
-
-
-def concerns_libraries(option: str) -> bool:
-    """Does the option change the meaning of the libraries' headers?"""
-    return option.startswith(("-std=", "-isystem", "-DNDEBUG", "-D_GLIBCXX"))
 
 
 def meaningful_options(command: str) -> list[str]:
@@ -61,10 +57,10 @@ def options_for(file: Path, known: dict[Path, list[str]]) -> list[str]:
 
 
 def without_unused_macros(options: list[str], files: list[Path]) -> list[str]:
-    """Drops each -D whose macro none of the files mentions. More sources then have the same options, and share a batch."""
+    """Drops each -D whose macro none of the files mentions. More sources can then share a batch."""
     def is_used(option: str) -> bool:
         macro = option.removeprefix("-D").partition("=")[0]
-        return concerns_libraries(option) or any(macro in _text_of(file) for file in files)
+        return macro in _OF_LIBRARIES or any(macro in _text_of(file) for file in files)
 
     return [option for option in options if not option.startswith("-D") or is_used(option)]
 

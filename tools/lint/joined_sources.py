@@ -84,18 +84,14 @@ def _declared_in(file: Path) -> dict[str, str]:
     return owners
 
 
-def find_suspects(batch: list[Job], root: Path, precompiled: Path | None) -> list[Job]:
-    """`precompiled` has the libraries' headers (library_headers.py)."""
-    if not batch or not batch[0].batch or (len(batch) == 1 and precompiled is None):
+def find_suspects(batch: list[Job], root: Path) -> list[Job]:
+    if len(batch) < 2:
         return batch
     # The texts are joined, and not included, because some warnings are only for the main file.
     texts = [(root / job.files[0]).read_bytes().removeprefix(b"\xef\xbb\xbf") + b"\n" for job in batch]
     with tempfile.NamedTemporaryFile(suffix=".cc") as joined:
         Path(joined.name).write_bytes(b"".join(texts))
-        command = _command_for(batch, root, joined.name)
-        if precompiled is not None:
-            command += ["-include-pch", str(precompiled)]
-        run = replace(batch[0], command=command).run(root)
+        run = replace(batch[0], command=_command_for(batch, root, joined.name)).run(root)
     if run.returncode == 0:
         return []
     ends = list(itertools.accumulate(text.count(b"\n") for text in texts))
@@ -105,7 +101,7 @@ def find_suspects(batch: list[Job], root: Path, precompiled: Path | None) -> lis
     rest = [job for at, job in enumerate(batch) if at not in named]
     if len(rest) == len(batch):
         return batch
-    return [job for job in batch if job not in rest] + find_suspects(rest, root, precompiled)
+    return [job for job in batch if job not in rest] + find_suspects(rest, root)
 
 
 def _command_for(batch: list[Job], root: Path, joined: str) -> list[str]:

@@ -119,8 +119,8 @@ def flake8(tree: Tree) -> Iterator[Job]:
 def mypy(tree: Tree, build: Path) -> Iterator[Job]:
     """All packages are one program. Each other folder is its own, so two of them may have scripts of the same name.
 
-    The programs share a cache, so that mypy analyses the standard library and our packages once. As one batch, they take
-    turns in it.
+    The programs share a cache, so that mypy analyses the standard library and our packages once. They are one
+    batch, so that only one of them writes to the cache at a time.
     """
     programs: dict[Path, list[Path]] = {}
     for path in tree.linted_in(Language.PYTHON):

@@ -8,7 +8,6 @@ import re
 import shutil
 import subprocess
 import sys
-import tempfile
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
@@ -19,7 +18,6 @@ from handout.usage_error import UsageError, Progress
 from tools.launcher.command_line import read_own
 from tools.lint.batches import batches_of, find_suspects
 from tools.lint.clean_results import CleanResults
-from tools.lint.library_headers import precompile
 from tools.lint.linters import Job, all_jobs
 from tools.lint.sources import Tree, read_tree
 from tools.upkeep.changes import changes_of
@@ -78,13 +76,11 @@ def run_jobs(jobs: list[Job], root: Path, clean: CleanResults, threads: int) -> 
         else:
             unknown.append(job)
 
-    with tempfile.TemporaryDirectory() as scratch, ThreadPoolExecutor(threads) as pool:
-        precompiled = precompile(unknown, root, Path(scratch))
+    def run_batch(batch: list[Job]) -> list[Outcome]:
+        suspects = find_suspects(batch, root)
+        return [Outcome(job, findings_of(job, root) if job in suspects else "") for job in batch]
 
-        def run_batch(batch: list[Job]) -> list[Outcome]:
-            suspects = find_suspects(batch, root, precompiled)
-            return [Outcome(job, findings_of(job, root) if job in suspects else "") for job in batch]
-
+    with ThreadPoolExecutor(threads) as pool:
         for outcome in itertools.chain.from_iterable(pool.map(run_batch, batches_of(unknown, root))):
             mark = marks[id(outcome.job)]
             if not outcome.findings and mark == clean.mark_of(outcome.job):  # otherwise a file was edited meanwhile
