@@ -17,6 +17,13 @@ from handout.files import read_text, write_files
 from handout.labs import ROOT, lab_of, load_labs
 from handout.usage_error import COMMAND, UsageError, Verbatim, with_typed_name
 
+# These write to the terminal without Print(), Complain() or Say(). Each has no command, or calls WithTypedName().
+DIRECT_WRITERS = {"grading/commands/export_command.cc", "grading/grade_class.cc", "grading/commands/lend_command.cc",
+                  "grading/migrations/unrecorded_reports.cc", "tools/runner/system/generated_files.cc",
+                  "grading/stage_build.cc", "grading/gradebook/store/folder_lock.cc", "tools/command_line/arguments.cc",
+                  "tools/runner/commands/replay_command.cc", "tools/runner/results/terminal.cc",
+                  "tools/runner/solution/local_build.cc", "tools/serve/command/banner.cc", "tools/serve/say.cc"}
+
 
 class NameTest(CourseCase):
     def tree(self, place: str, marker: str) -> Path:
@@ -81,6 +88,12 @@ class NameTest(CourseCase):
                               stderr=subprocess.STDOUT, check=False)
         self.assertEqual(done.returncode, 0, f"{command}\n{done.stdout[-3000:]}")
         return done.stdout
+
+    def test_no_new_source_bypasses_the_printers(self):
+        direct = re.compile(r"std::(cout|cerr|f?printf|f?puts)\b")
+        writers = {str(path.relative_to(ROOT)) for top in ("grading", "tools") for path in (ROOT / top).rglob("*.cc")
+                   if direct.search(read_text(path))}
+        self.assertEqual(writers - DIRECT_WRITERS, set())
 
 
 if __name__ == "__main__":
