@@ -48,7 +48,7 @@ endfunction()
 # raftlab_check(NAME [QUICK|LONG|SOAK] [COLD] [RANK n] [ABOUT subjects...] [NEEDS programs...] COMMAND words...): a test that is a
 # command; exit code 77 skips it. So does a missing program. Without LONG or SOAK, it is part of the everyday
 # `./lab selftest`. A QUICK check needs only the target quick_checks.
-# A COLD check goes without the compiler's cache that the others share (selftest/shared/cc1plus).
+# A COLD or SOAK check goes without the compiler's cache that the others share (selftest/shared/cc1plus).
 # ABOUT is for raftlab_about(). A command that begins with a target is about that target. Without a subject, the check runs
 # for every change.
 # Each check is a step with a recorded result and CPU time (selftest/step.sh). Steps with a RANK start first: 1, 2, 3...
@@ -78,7 +78,7 @@ function(raftlab_check name)
   elseif(ARG_SOAK)
     set_tests_properties(${name} PROPERTIES LABELS "framework;soak" TIMEOUT 86400 PROCESSORS 2)
   endif()
-  if(ARG_COLD)
+  if(ARG_COLD OR ARG_SOAK)
     set_tests_properties(${name} PROPERTIES ENVIRONMENT_MODIFICATION COMPILER_PATH=unset:)
   endif()
   if(ARG_RANK)

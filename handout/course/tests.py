@@ -1,8 +1,8 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """The graded tests, as their sources declare them. So a course is checked without a build."""
 
-import math
 import functools
+import math
 import re
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass

@@ -32,7 +32,7 @@ raftlab_check(export_command ABOUT ${class_reports} grading/gradebook made_up_cl
 set(class_test ${CMAKE_COMMAND} -E env RAFTLAB=${tool} ${PROJECT_SOURCE_DIR}/bench/class.sh)
 raftlab_check(one_submission QUICK COLD ABOUT ${class_reports} grading/gradebook tests/raft handout/*.py handout/skeletons
               COMMAND ${here}/one_submission_test.sh ${tool} ${PROJECT_SOURCE_DIR})
-raftlab_check(class LONG COMMAND ${class_test} --seeds 1 reference_zip old_term_commit type_error)
+raftlab_check(class LONG COLD COMMAND ${class_test} --seeds 1 reference_zip old_term_commit type_error)
 raftlab_check(handing_in LONG COMMAND ${here}/handing_in_test.sh ${tool})
 raftlab_check(repositories ABOUT grading/gradebook grading/classroom50 COMMAND ${here}/repositories_test.sh ${tool})
 raftlab_check(regrade ABOUT grading/gradebook COMMAND ${here}/regrade_test.sh ${tool})
@@ -73,7 +73,7 @@ raftlab_check(whole_class SOAK COMMAND ${class_test} --seeds 2 --interrupt)
 # An attack must meet the sandbox as it is, without the folder of the checks' cache.
 raftlab_check(attacks COLD ABOUT selftest/attacks COMMAND ${here}/attacks_test.sh ${tool} forged_pass zip_slip)
 raftlab_check(all_attacks LONG COLD RANK 5 COMMAND ${here}/attacks_test.sh ${tool})
-raftlab_check(large_class SOAK COLD COMMAND ${here}/attacks_test.sh ${tool} --crowd)
+raftlab_check(large_class SOAK COMMAND ${here}/attacks_test.sh ${tool} --crowd)
 
 # Do the tests kill every known bug, and does the command that says so work?
 raftlab_check(some_mutants ABOUT tests/raft tests/kvraft grading/known_bugs COMMAND ${tool} mutants --quick --jobs 1 E02 E04 E28 RT4 K01)
@@ -91,5 +91,5 @@ raftlab_check(mutants SOAK COMMAND env RAFTLAB_NO_ARCHIVES=1 ${tool} mutants)
 
 # The autograder from the zip to the results, as at Gradescope.
 set(autograder_test ${PROJECT_SOURCE_DIR}/grading/gradescope/autograder_test.sh ${tool} ${PROJECT_SOURCE_DIR})
-raftlab_check(gradescope LONG COMMAND ${autograder_test} ${PROJECT_BINARY_DIR}/gradescope ${PROJECT_BINARY_DIR})
+raftlab_check(gradescope LONG COLD COMMAND ${autograder_test} ${PROJECT_BINARY_DIR}/gradescope ${PROJECT_BINARY_DIR})
 raftlab_check(gradescope_image SOAK COMMAND ${autograder_test} ${PROJECT_BINARY_DIR}/gradescope_image)

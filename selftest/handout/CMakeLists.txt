@@ -18,9 +18,9 @@ raftlab_check(handout ABOUT ${manual} handout/pages ${graded_tests} ${the_launch
               .vscode .devcontainer handout/stage_*
               COMMAND ${python} ${here}/release_test.py -k handout_of_2a -k new_lab -k test_solution
               -k line_of_the_solution -k needs_a_stage)
-raftlab_check(handout_contents LONG RANK 7 COMMAND ${python} ${here}/release_test.py)
-raftlab_check(handouts LONG RANK 7 COMMAND ${python} ${here}/trial_test.py)
-raftlab_check(course LONG RANK 7 COMMAND ${python} ${here}/course_test.py CourseTest)
+raftlab_check(handout_contents LONG COLD RANK 7 COMMAND ${python} ${here}/release_test.py)
+raftlab_check(handouts LONG COLD RANK 7 COMMAND ${python} ${here}/trial_test.py)
+raftlab_check(course LONG COLD RANK 7 COMMAND ${python} ${here}/course_test.py CourseTest)
 raftlab_check(whole_course SOAK COMMAND ${python} ${here}/course_test.py WholeCourseTest)
 set_tests_properties(handout handout_contents handouts course whole_course PROPERTIES RESOURCE_LOCK release_test)
 
@@ -33,7 +33,7 @@ foreach(lab ${raftlab_labs})
   foreach(stage ${${lab}_stages})
     set(kind SOAK)
     if(stage STREQUAL last_stage AND stage MATCHES "^[1-3]")
-      set(kind LONG RANK 2)
+      set(kind LONG COLD RANK 2)
     endif()
     raftlab_check(handout_${stage} ${kind} COMMAND ${release} ${stage} --out ${PROJECT_BINARY_DIR}/handout-${stage}.tar.gz)
     # Releases of one tree wait for each other, and a waiting step would leave a core idle.

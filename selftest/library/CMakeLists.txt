@@ -35,8 +35,8 @@ raftlab_check(library ABOUT examples docs/library.md ${pictures} example_tests m
               NEEDS python3 COMMAND ${test} InTree SplitBrain Probes RealFiles Seeds Configures)
 raftlab_check(wrong_handlers ABOUT selftest/library/library_test.py
               NEEDS python3 COMMAND ${CMAKE_COMMAND} -E env CXX=${CMAKE_CXX_COMPILER} ${test} WrongHandlers)
-raftlab_check(library_installed LONG NEEDS python3 COMMAND ${test} Installed)
-raftlab_check(library_fetched LONG NEEDS python3 git COMMAND ${test} Fetched)
+raftlab_check(library_installed LONG COLD NEEDS python3 COMMAND ${test} Installed)
+raftlab_check(library_fetched LONG COLD NEEDS python3 git COMMAND ${test} Fetched)
 
 raftlab_check(conda_choice ABOUT ${the_launcher} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/conda_choice_test.sh ${PROJECT_SOURCE_DIR})
 foreach(part student autograder)

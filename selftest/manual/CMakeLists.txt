@@ -25,7 +25,7 @@ if(LAB_SOLUTION AND PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/rel
   raftlab_check(book_in_folder ABOUT ${book} handout/files.py tools/install
                 NEEDS markdown-it pygmentize COMMAND ${python} ${here}/book_test.py Folders)
   raftlab_check(manual_grading LONG COMMAND ${python} ${here}/walk_test.py Grading)
-  raftlab_check(manual_writing LONG RANK 5 NEEDS bwrap COMMAND ${python} ${here}/walk_test.py Writing)
+  raftlab_check(manual_writing LONG COLD RANK 5 NEEDS bwrap COMMAND ${python} ${here}/walk_test.py Writing)
   raftlab_check(site ABOUT ${manual} handout/pages handout/site handout/boxes.py handout/manual tools/publish ${pictures}
                 NEEDS mkdocs COMMAND ${python} ${here}/site_test.py Folder Folds StartPage Installers
                                      Students.test_a_secret_on_a_page_stops_the_site)

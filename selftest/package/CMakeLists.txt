@@ -22,7 +22,7 @@ if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")  # ./lab s
   raftlab_check(workspaces RANK 1 ABOUT ${the_launcher} tools/publish tools/install COMMAND ${python} ${here}/workspaces_test.py)
   raftlab_check(all_workspaces LONG RANK 5 COMMAND ${python} ${here}/workspaces_test.py --slow)
   raftlab_check(scenarios_in_workspaces LONG RANK 5 COMMAND ${python} ${here}/scenarios_test.py)
-  raftlab_check(first_day LONG RANK 5 NEEDS micromamba debootstrap mkdocs chromium-headless-shell COMMAND ${python} ${here}/first_day_test.py)
+  raftlab_check(first_day LONG COLD RANK 5 NEEDS micromamba debootstrap mkdocs chromium-headless-shell COMMAND ${python} ${here}/first_day_test.py)
 endif()
 set(of_folders tools/install/folder tools/launcher/updates.py handout/update.py handout/editable.py handout/records.py
                handout/files.py handout/usage_error.py selftest/package/forked.py)
@@ -30,11 +30,11 @@ raftlab_check(interruption ABOUT ${of_folders} COMMAND ${python} ${here}/interru
 raftlab_check(interruption_long LONG COMMAND ${python} ${here}/interruption_test.py Long)
 raftlab_check(damaged_records ABOUT ${of_folders} tools/launcher/needed_labs.py COMMAND ${python} ${here}/damage_test.py)
 raftlab_check(first_use ABOUT lab cmake/conda.sh tools/install/portable COMMAND ${python} ${here}/first_use_test.py)
-raftlab_check(course_walk LONG NEEDS mkdocs COMMAND env LAB_NO_PRACTICE=1 ${python} ${here}/course_walk_test.py)
-raftlab_check(lab_of_course LONG NEEDS mkdocs unzip setpriv
+raftlab_check(course_walk LONG COLD NEEDS mkdocs COMMAND env LAB_NO_PRACTICE=1 ${python} ${here}/course_walk_test.py)
+raftlab_check(lab_of_course LONG COLD NEEDS mkdocs unzip setpriv
               COMMAND env LAB_NO_PRACTICE=1 ${python} ${here}/lab_of_course_test.py)
 set_tests_properties(lab_of_course PROPERTIES RESOURCE_LOCK release_test)  # for the autograder's folder
-raftlab_check(packages LONG RANK 5 NEEDS dpkg-deb gdb lintian COMMAND ${python} ${here}/packages_test.py)
+raftlab_check(packages LONG COLD RANK 5 NEEDS dpkg-deb gdb lintian COMMAND ${python} ${here}/packages_test.py)
 foreach(release 12 13)
   raftlab_check(packages_on_debian_${release} SOAK COMMAND ${here}/bare_system.sh ${release})
 endforeach()

@@ -25,9 +25,9 @@ endforeach()
 raftlab_check(stored_known_bug ABOUT selftest/releases/samples grading/known_bugs NEEDS ${needs} COMMAND ${python} ${here}/known_bug_test.py Everyday)
 raftlab_check(stored_known_bug_long LONG NEEDS ${needs} COMMAND ${python} ${here}/known_bug_test.py Long)
 raftlab_check(stored_disks ABOUT selftest/releases/samples tools/serve NEEDS ${needs} redis-cli COMMAND ${python} ${here}/disks_test.py)
-raftlab_check(stored_trees LONG NEEDS ${needs} COMMAND ${python} ${here}/trees_test.py)
+raftlab_check(stored_trees LONG COLD NEEDS ${needs} COMMAND ${python} ${here}/trees_test.py)
 raftlab_check(release_corrections ABOUT selftest/releases/comparison
               NEEDS python3 COMMAND ${python} ${here}/comparison_test.py Everyday)
 if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")  # ./lab uses that build
-  raftlab_check(release_comparison LONG RANK 5 NEEDS ${needs} git mkdocs COMMAND ${python} ${here}/comparison_test.py Long)
+  raftlab_check(release_comparison LONG COLD RANK 5 NEEDS ${needs} git mkdocs COMMAND ${python} ${here}/comparison_test.py Long)
 endif()

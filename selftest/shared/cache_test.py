@@ -72,6 +72,12 @@ class CacheTest(unittest.TestCase):
             (folder / "a.cc").write_text(f"{SOURCE}{line}\n")
             self.assertEqual(self.compile(folder), 0, line)
 
+    def test_a_warning_that_depends_on_a_comment_is_not_lost(self):
+        folder = self.folder("one")
+        for comment in ("fall through", "other words!"):
+            (folder / "a.cc").write_text(f"int F(int n) {{ switch (n) {{ case 1: ++n;  // {comment}\ncase 2: ++n; }} return n; }}\n")
+            self.assertEqual(self.compile(folder, "-Wextra"), 1, comment)
+
     def test_a_file_that_changes_during_the_compilation_is_not_stored(self):
         folder = self.folder("one")
         real = subprocess.check_output(["g++", "-print-prog-name=cc1plus"], env={"PATH": os.environ["PATH"]}, text=True)

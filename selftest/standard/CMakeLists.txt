@@ -12,5 +12,5 @@ target_compile_definitions(standard_test PRIVATE NODE_HOST="$<TARGET_FILE:node_h
                                                  ASSUMPTIONS_PAGE="${PROJECT_SOURCE_DIR}/sim/threads/README.md")
 
 # Gradescope's autograder gets conda-forge's compiler and libraries, whose internals differ from Debian's.
-raftlab_check(standard_with_conda LONG NEEDS micromamba
+raftlab_check(standard_with_conda LONG COLD NEEDS micromamba
               COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/conda_test.sh ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_BINARY_DIR}/conda)

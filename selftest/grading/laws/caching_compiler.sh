@@ -5,7 +5,7 @@
 #
 # Runs COMPILER, unless it has made the same output before. A semester builds the same few solutions hundreds of times, so
 # this also keeps links, and skips the preprocessor that selftest/shared/cc1plus runs for each file.
-# CACHE must not outlive the compiler or that header, because neither is part of the key.
+# CACHE must not outlive the compiler or the precompiled header, because neither is part of the key.
 set -eu
 compiler=$1 cache=$2
 shift 2
