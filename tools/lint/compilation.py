@@ -81,7 +81,7 @@ def headers_of(file: Path, options: list[str]) -> set[Path]:
 def _included_by(reader: Path, folders: tuple[str, ...]) -> set[Path]:
     headers = set()
     for name in includes_of(reader):
-        places = (os.path.join(folder, name) for folder in [reader.parent, *folders])
+        places = (os.path.join(folder, name) for folder in [str(reader.parent), *folders])
         if place := next(filter(os.path.isfile, places), None):
             headers.add(Path(place).resolve())
     return headers

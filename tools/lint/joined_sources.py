@@ -22,7 +22,7 @@ _DECLARATION = re.compile(r"""
   | ^using\ (?P<imported>[\w:]+::\w+);
   | ^extern\ "C"\ .*\ (?P<c_function>\w+)\(
   | ^(?:struct|class|union|enum|enum\ class|using|concept)\ (?P<type>\w+)\ (?:[{=:]|final)
-  | ^(?!using|namespace)\w[^(=\n]*?[ *&](?P<function_or_variable>\w+)(?:\(|\ =|[\[{])
+  | ^(?!using|namespace)\w[^(=\n]*?[ *&](?P<function_or_variable>[\w:]+)(?:\(|\ =|[\[{])
 """, re.MULTILINE | re.VERBOSE)
 
 # By qualified name: the files that declare it, or the name that a using-declaration imports.
@@ -46,7 +46,9 @@ def divide(jobs: list[Job], root: Path) -> list[list[Job]]:
     for job in jobs:
         source = root / job.files[0]
         names = _names_of(source, [path for path in job.inputs if path.suffix == ".h"])
-        lines = source.read_bytes().count(b"\n")
+        text = source.read_bytes()
+        # The names of the libraries are not known here, so a source that replaces some of them fills a whole batch.
+        lines = _MOST_LINES if re.search(rb"(?m)^namespace (absl|boost|std)\b", text) else text.count(b"\n")
         roomy = (batch for batch in batches if batch.lines + lines <= _MOST_LINES)
         batch = next((batch for batch in roomy if not batch.conflicts_with(names)), _Batch())
         if not batch.jobs:
@@ -58,12 +60,13 @@ def divide(jobs: list[Job], root: Path) -> list[list[Job]]:
 
 
 def _names_of(source: Path, headers: list[Path]) -> _Names:
-    """A name that a header declares belongs to that header, even if the source defines it."""
+    """A name that a header declares belongs to that header, but only one source of a batch may define it."""
     names: _Names = {}
     for header in headers:
         for name, owner in _declared_in(header).items():
             names.setdefault(name, set()).add(owner)
-    return {name: {owner} for name, owner in _declared_in(source).items()} | names
+    own = {name: {owner} for name, owner in _declared_in(source).items()}
+    return own | names | {f"definition of {name}": owners for name, owners in own.items()}
 
 
 @functools.cache
