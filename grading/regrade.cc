@@ -101,7 +101,7 @@ absl::StatusOr<std::vector<StoredResult>> ReadCurrentResults(const std::string& 
 }
 
 // The outdated results of one set of files. They need only one build.
-struct Version {
+struct OutdatedVersion {
   std::map<std::string, const StoredResult*> stored;  // by stage
   OpenResults open;
 };
@@ -119,7 +119,7 @@ class Regrade {
   absl::StatusOr<bool> Run(const std::string& name) {
     ASSIGN_OR_RETURN(const auto results, ReadCurrentResults(out_dir_, name));
     ASSIGN_OR_RETURN(const auto runs, ReadRuns(out_dir_, name));
-    std::map<std::string, Version> versions;  // by digest
+    std::map<std::string, OutdatedVersion> versions;  // by digest
     bool has_run = false;
     for (const StoredResult& stored : results) {
       const auto stage = std::ranges::find(plan_.catalog.stages, stored.stage(), &Stage::name);
@@ -156,7 +156,7 @@ class Regrade {
   }
 
  private:
-  absl::Status GradeVersion(Version* version) {
+  absl::Status GradeVersion(OutdatedVersion* version) {
     ASSIGN_OR_RETURN(const auto scratch, ScratchFolder::Make());
     const StoredResult& first = *version->stored.begin()->second;
     const SubmissionPath from = {first.submission, FolderOf(out_dir_, first) + "/files"};
