@@ -68,6 +68,14 @@ plant code/third.cc ':2:.*unused-const-variable' '// Only a main file gets this 
 expect 0 'clang-tidy: passed \(files: 3, unchanged: 3\)'
 rm code/first.cc code/second.cc
 
+# flake8 and ESLint get all new files in one run, and only the file with the mistake fails.
+echo 'print(1)' >code/clean_test.py
+plant code/new_test.py F821 'print(never_defined)'
+echo 'parseInt("1");' >code/clean.js
+plant code/new.js no-undef 'neverDefined();'
+expect 0 'eslint: passed \(files: 1, unchanged: 1\)'
+rm code/clean_test.py code/clean.js
+
 # A variant includes its headers by the name of its lab.
 mkdir -p tests/code/variants/odd
 printf '%s\n' '#include "code/old.h"' >tests/code/variants/odd/odd.cc

@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""The checks' compiler cache gives the object that the compiler would give, so it can hide no fault."""
+"""The checks' compiler cache gives the object and the messages that the compiler would give."""
 
 import os
 import shutil
@@ -8,7 +8,10 @@ import tempfile
 import unittest
 from pathlib import Path
 
-SOURCE = '#include "value.h"\nconst char* Place() { return __FILE__; }\nint Value(bool* flag) { return *flag ? VALUE : 0; }\n'
+SOURCE = """#include "value.h"
+const char* Place() { return __FILE__; }
+int Value(bool* flag) { return *flag ? VALUE : 0; }
+"""
 
 
 class CacheTest(unittest.TestCase):
@@ -75,7 +78,7 @@ class CacheTest(unittest.TestCase):
     def test_a_warning_that_depends_on_a_comment_is_not_lost(self):
         folder = self.folder("one")
         for comment in ("fall through", "other words!"):
-            (folder / "a.cc").write_text(f"int F(int n) {{ switch (n) {{ case 1: ++n;  // {comment}\ncase 2: ++n; }} return n; }}\n")
+            (folder / "a.cc").write_text(f"void F(int n) {{ switch (n) {{ case 1: ++n;  // {comment}\ncase 2: ++n; }} }}\n")
             self.assertEqual(self.compile(folder, "-Wextra"), 1, comment)
 
     def test_a_file_that_changes_during_the_compilation_is_not_stored(self):

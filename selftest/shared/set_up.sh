@@ -10,9 +10,10 @@ share_work() {
   chmod 755 "$folder" && install -d "$folder/bin" "$folder/compiler" "$folder/compiler/entries" || return
   export SELFTEST_SHARED=$folder  # for selftest/package/installation.py
 
-  # The checks use the launcher's Python. A version manager's python3 takes longer to start than most scripts take to run.
+  # The checks use the launcher's Python. A version manager's python3 takes longer to start than many scripts run.
   ln -s "$(command -v "$python")" "$folder/bin/python3"
-  # Raftlab starts Python with -B, so each command would translate its modules again. Python checks a hash of each source.
+  # Raftlab starts Python with -B, so each command would translate its modules again.
+  # Python compares a hash of the source before it uses this bytecode, so an edit is never missed.
   git ls-files -z '*.py' ':!*_test.py' |
     xargs -0r "$python" -m compileall -qq --invalidation-mode checked-hash
 
