@@ -78,15 +78,16 @@ class CacheTest(unittest.TestCase):
     def test_a_warning_that_depends_on_a_comment_is_not_lost(self):
         folder = self.folder("one")
         for comment in ("fall through", "other words!"):
-            (folder / "a.cc").write_text(f"void F(int n) {{ switch (n) {{ case 1: ++n;  // {comment}\ncase 2: ++n; }} }}\n")
+            cases = f"case 1: ++n;  // {comment}\ncase 2: ++n;"
+            (folder / "a.cc").write_text(f"void F(int n) {{ switch (n) {{ {cases} }} }}\n")
             self.assertEqual(self.compile(folder, "-Wextra"), 1, comment)
 
     def test_a_file_that_changes_during_the_compilation_is_not_stored(self):
         folder = self.folder("one")
         real = subprocess.check_output(["g++", "-print-prog-name=cc1plus"], env={"PATH": os.environ["PATH"]}, text=True)
         # This driver names a compiler that edits the header before each run but the preprocessor's.
-        for name, code in (("driver", f"echo {folder}/editor"),
-                           ("editor", f'[ "$1" = -E ] || echo "#define VALUE 2" >second/value.h\nexec {real.strip()} "$@"')):
+        editor = f'[ "$1" = -E ] || echo "#define VALUE 2" >second/value.h\nexec {real.strip()} "$@"'
+        for name, code in (("driver", f"echo {folder}/editor"), ("editor", editor)):
             (folder / name).write_text(f"#!/bin/sh\n{code}\n")
             (folder / name).chmod(0o755)
         subprocess.run([self.entries.with_name("cc1plus"), "-quiet", "-I", "second", "a.cc", "-o", "a.s"], cwd=folder,

@@ -14,7 +14,7 @@ share_work() {
   ln -s "$(command -v "$python")" "$folder/bin/python3"
   # Raftlab starts Python with -B, so each command would translate its modules again.
   # Python compares a hash of the source before it uses this bytecode, so an edit is never missed.
-  git ls-files -z '*.py' ':!*_test.py' |
+  git ls-files -z '*.py' ':!*_test.py' 2>/dev/null |  # a tree outside git goes without bytecode
     xargs -0r "$python" -m compileall -qq --invalidation-mode checked-hash
 
   if [[ -x /usr/bin/python3 ]]; then  # the only Python that a sandbox can see
